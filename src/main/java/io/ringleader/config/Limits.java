@@ -25,6 +25,7 @@ public record Limits(Settings settings, Map<Size, Long> chosen) {
         FRAME,
         PEER_BACKLOG,
         ITEM_HEAP,
+        PROXY_STATE,
         LOAN
     }
 
@@ -160,7 +161,7 @@ public record Limits(Settings settings, Map<Size, Long> chosen) {
      * second limit of this size. Leaders throttle proxies above a limit, and stop the growth at twice the limit.
      */
     public long proxyStateMaxBytes() {
-        return Math.max(memoryBytes() / 16, 4 * batchMaxBytes());
+        return size(Size.PROXY_STATE, Math.max(memoryBytes() / 16, 4 * batchMaxBytes()));
     }
 
     // ---- replication

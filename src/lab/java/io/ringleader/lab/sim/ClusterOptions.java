@@ -67,6 +67,9 @@ public final class ClusterOptions implements Cloneable {
     /** The size of the heap if clients can fill it, so that a node with more replicas would end; otherwise 0. */
     public long smallHeapBytes;
 
+    /** What the partitions of a node may remember for proxies; 0 for the limit that follows from the other limits. */
+    public long proxyStateMaxBytes;
+
     public long maxConnections = 1_000;
     public long itemMaxBytes = 16 << 10;
     public long batchMaxBytes = 32 << 10;
@@ -271,7 +274,8 @@ public final class ClusterOptions implements Cloneable {
         }
         long entriesMaxBytes = Math.max(entriesMinBytes, batchMaxBytes);
         long walMaxBytes = partitions * (snapshotLogBytes + logMemoryBytes) + 4 * frameMaxBytes;
-        return Limits.usual(memoryBytes, itemMaxBytes, maxConnections)
+        Limits usual = Limits.usual(memoryBytes, itemMaxBytes, maxConnections);
+        return (proxyStateMaxBytes == 0 ? usual : usual.with(Size.PROXY_STATE, proxyStateMaxBytes))
                 .with(Schema.CLIENT_BUFFERS, 32 * batchMaxBytes)
                 .with(Schema.UNCOMMITTED, 16 * entriesMaxBytes)
                 .with(Schema.SNAPSHOT_LOG, snapshotLogBytes)

@@ -30,6 +30,13 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
     /** A fail-over with a split vote, and the end of the transactions of the failed node. */
     private static final long FAILOVER_MAX_MILLIS = 4_000;
 
+    /** The promise of docs/proxy.md for a process that is killed or restarted. */
+    private static final long PROXY_FAILOVER_MAX_MILLIS = 500;
+
+    private static final List<Fault> KILLS = Stream.of("process killed", "restart", "stop in good order")
+            .map(Faults::named)
+            .toList();
+
     private static final long EVICTION_MAX_MILLIS = 3_000;
     /** After this time, preferred leaders have begun to take their partitions back. */
     private static final long RETURN_MILLIS = 6_500;
@@ -44,8 +51,14 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         QUORUM
     }
 
-    /** On most days, the victims stay connected but are slow, because the other nodes find this hardest to notice. */
-    static Fault drawFault(Random random) {
+    /**
+     * On most days, the victims stay connected but are slow, because the other nodes find this hardest to notice. On most days
+     * of proxies, the victim is killed or restarted, because the manual then promises the shortest wait.
+     */
+    static Fault drawFault(Random random, boolean isDayOfProxies) {
+        if (isDayOfProxies && random.nextInt(3) > 0) {
+            return KILLS.get(random.nextInt(KILLS.size()));
+        }
         List<Fault> kinds = new ArrayList<>(Faults.with(Fault.Trait.MASKED));
         if (random.nextBoolean()) {
             kinds.removeIf(kind -> !kind.is(Fault.Trait.SLOW_FAILOVER));
@@ -102,9 +115,13 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         }
         // The other clients use all partitions, so only the regulars can be judged if a partition has no quorum.
         answers.promise(isMasked ? withProxies(others) : List.of(), FAILOVER_MAX_MILLIS);
-        Regulars regulars = regulars(24, others, healthy, 2);
+        boolean isQuick = isQuickAtProxies(ring, victims);
+        Regulars regulars = regulars(24, others, healthy, 2, isQuick);
         cluster().runMillis(random.nextInt(300));
         plan.faults.strikeForEver(plan.faultOfDay, victims);
+        if (isQuick) {
+            coverage.saw(Sight.KILL_MASKED_BY_PROXY);
+        }
         coverage.saw(isMasked ? Sight.MINORITY_MASKED : Sight.QUORUM_LOST);
         if (plan.cache.overfills() && !healthy.isEmpty() && victims.stream().noneMatch(cluster()::isUp)) {
             storeLargePage(others.get(0), Draws.some(random, healthy, 1).get(0), isMasked);
@@ -115,8 +132,8 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         if (isQuiet) {
             requireNothingRemembered(others.get(0), healthy);
         }
-        regulars = regulars(4, others, healthy, 4);
-        if (plan.faultOfDay.is(Fault.Trait.SLOW_FAILOVER) || random.nextBoolean()) {
+        regulars = regulars(4, others, healthy, 4, isQuick);
+        if (plan.faultOfDay.is(Fault.Trait.SLOW_FAILOVER) || (!plan.isShort && random.nextBoolean())) {
             cluster().runMillis(RETURN_MILLIS + FAILOVER_MAX_MILLIS); // a slow node must not get its leaderships back
         }
         if (plan.lasting != Plan.Lasting.NEVER) {
@@ -127,10 +144,19 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         regulars.finish();
     }
 
+    private boolean isQuickAtProxies(Ring ring, List<Integer> victims) {
+        return plan.proxies.count() > 0
+                && KILLS.contains(plan.faultOfDay)
+                && victims.size() == 1
+                && ring.replicas(0).size() >= 3
+                && !plan.cluster.reads.reliesOnClocks()
+                && !plan.cluster.changesReads;
+    }
+
     /** Hits a proxy or one of its links. Other clients may have to wait until the transactions of this proxy have ended. */
     private void strikeProxy(List<Integer> nodes) {
         List<Fault> kinds = ProxyFaults.ALL.stream()
-                .filter(kind -> nodes.size() > 1 || !kind.is(Fault.Trait.MASKED))
+                .filter(kind -> kind != ProxyFaults.DELAYED && (nodes.size() > 1 || !kind.is(Fault.Trait.MASKED)))
                 .toList();
         plan.faults.strikeForEver(
                 Draws.some(random, kinds, 1).get(0), List.of(nodes.get(random.nextInt(nodes.size()))));
@@ -218,7 +244,7 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
                 });
     }
 
-    private Regulars regulars(int count, List<Integer> nodes, List<Integer> partitions, int tempo) {
+    private Regulars regulars(int count, List<Integer> nodes, List<Integer> partitions, int tempo, boolean isQuick) {
         List<Integer> servers = withProxies(nodes);
         Regulars regulars = new Regulars(
                 cluster(),
@@ -228,6 +254,9 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
                 partitions,
                 FAILOVER_MAX_MILLIS,
                 false);
+        if (isQuick) {
+            regulars.promiseAtProxies(PROXY_FAILOVER_MAX_MILLIS);
+        }
         regulars.start(tempo);
         return regulars;
     }

@@ -49,6 +49,8 @@ final class Plan {
     /** One of this many seeds is a short run with a slow cluster. */
     private static final int SLOW_ONE_IN = 4 * LONG_ONE_IN;
 
+    private static final int DAY_OF_PROXIES_ONE_IN = 4 * LONG_ONE_IN;
+
     private static final long MIB = 1 << 20;
     /** About the heap that a store takes in addition to its items. */
     private static final long EMPTY_STORE_BYTES = 16 << 10;
@@ -116,8 +118,7 @@ final class Plan {
         slow = mode == Mode.SLOW_CLUSTER ? SlowCluster.draw(random) : null;
         boolean isLongStorm = mode == Mode.STORM && !isShort;
         theme = mode == Mode.STORM ? Theme.draw(random, isShort) : Theme.ANYTHING;
-        victims =
-                mode == Mode.ORDINARY_DAY ? pick(random, NOBODY, MINORITY, MINORITY, MINORITY, QUORUM, QUORUM) : NOBODY;
+        victims = drawVictims(random);
         tempo = theme == Theme.GROWTH || slow != null
                 ? 6
                 : mode == Mode.STORM ? pick(random, 1, 1, isShort ? 3 : 6) : 1;
@@ -162,12 +163,27 @@ final class Plan {
                 && !mix.plansFlushes()
                 && mode == Mode.STORM
                 && random.nextInt(isShort ? 8 : 3) == 0;
-        faultOfDay = victims == NOBODY ? null : OrdinaryDay.drawFault(random);
+        faultOfDay = victims == NOBODY ? null : OrdinaryDay.drawFault(random, isDayOfProxies());
         proxies = ProxyPlan.draw(random, this);
     }
 
     private static Mode shortMode(long seed) {
+        if (Math.floorMod(seed, DAY_OF_PROXIES_ONE_IN) == DAY_OF_PROXIES_ONE_IN / 2 - 1) {
+            return Mode.ORDINARY_DAY;
+        }
         return Math.floorMod(seed, SLOW_ONE_IN) == SLOW_ONE_IN - 1 ? Mode.SLOW_CLUSTER : Mode.STORM;
+    }
+
+    /** Each short ordinary day has the main case of docs/proxy.md: proxies, three replicas, no leases, and one failed node. */
+    boolean isDayOfProxies() {
+        return isShort && mode == Mode.ORDINARY_DAY;
+    }
+
+    private OrdinaryDay.Victims drawVictims(Random random) {
+        if (mode != Mode.ORDINARY_DAY) {
+            return NOBODY;
+        }
+        return isDayOfProxies() ? MINORITY : pick(random, NOBODY, MINORITY, MINORITY, MINORITY, QUORUM, QUORUM);
     }
 
     private long drawFaultMillis(Random random) {
@@ -218,12 +234,12 @@ final class Plan {
             cluster.replicas = pick(random, 3, 3, 5);
         } else if (victims != NOBODY) { // only with more nodes than replicas can other partitions keep their quorum
             cluster.nodes = victims == QUORUM ? pick(random, 4, 5) : pick(random, 3, 3, 4, 5);
-            cluster.replicas = victims == QUORUM ? pick(random, 1, 3, 3) : pick(random, 3, 3, 5);
+            cluster.replicas = victims == QUORUM ? pick(random, 1, 3, 3) : pick(random, 3, 3, isShort ? 3 : 5);
             cluster.partitions += victims == QUORUM ? 4 : 0;
         }
         cluster.trashMillis = pick(random, 0L, 3_000L, Draws.DAY_MILLIS, Draws.DAY_MILLIS);
         cluster.layout = cluster.nodes > cluster.replicas ? pick(random, Layout.values()) : Layout.SPREAD;
-        cluster.reads = random.nextInt(3) == 0
+        cluster.reads = random.nextInt(3) == 0 || isDayOfProxies()
                 ? new ReadPolicy(ReadPolicy.Mode.INDEX, ANY_DRIFT_PERCENT)
                 : new ReadPolicy(
                         pick(random, ReadPolicy.Mode.LEASE, ReadPolicy.Mode.LOCAL, ReadPolicy.Mode.LOCAL),
@@ -249,12 +265,12 @@ final class Plan {
 
     /** Draws a file that {@code check} accepts, and machines that are fast enough. */
     private void drawRealFile(Random random) {
-        if (victims != QUORUM && random.nextBoolean()) {
+        if (victims != QUORUM && (isShort ? random.nextInt(8) == 0 : random.nextBoolean())) {
             Draws.useDefaultCluster(cluster);
         } else {
             cluster.settings = cluster.settings.with(Schema.SNAPSHOT_LOG, pick(random, 16L, 64L) << 10);
         }
-        if (random.nextInt(3) == 0) {
+        if (random.nextInt(3) == 0 && !isShort) {
             cluster.settings = cluster.settings.with(Schema.MEMORY, 2 * MIB);
         }
         heapBytes = pick(random, 512, 2_048) * MIB;
@@ -278,7 +294,7 @@ final class Plan {
     private Crowd.Habits drawCrowd(Random random) {
         int itemBytes = (int) cluster.itemMaxBytes;
         if (mode == Mode.ORDINARY_DAY) {
-            return random.nextBoolean()
+            return random.nextBoolean() && !isShort
                     ? Crowd.Habits.polite(random, cluster.settings.has(Schema.MEMORY) ? 8 << 10 : itemBytes)
                     : null;
         }

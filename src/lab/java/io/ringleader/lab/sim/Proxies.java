@@ -3,6 +3,9 @@ package io.ringleader.lab.sim;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
 import io.ringleader.proxy.ProxyFacts;
+import io.ringleader.store.PartitionStore;
+import io.ringleader.store.ProxyState;
+import io.ringleader.store.TransactionTally;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +23,10 @@ import java.util.TreeMap;
  * <p>A <i>server</i> is a node or a proxy. Proxies have the numbers from 101, whatever ids they borrow.
  */
 public final class Proxies {
+    /** The mark at which a run must call {@link #onFencing}. */
+    static final String FENCING =
+            Coverage.MARK + "a node wants to fence off a proxy, to forget its refused transactions";
+
     private static final int FIRST = 101;
     private static final long LOOK_MILLIS = 50;
     private static final long READY_MILLIS = 20_000;
@@ -31,6 +38,8 @@ public final class Proxies {
     private final SimCluster cluster;
     private final Map<Integer, SimProxy> latest = new TreeMap<>();
 
+    private final Map<Integer, ProxyPlan.Choices> choices = new HashMap<>();
+
     /** The processes that have not been ready yet. */
     private final Set<SimProxy> starting = new HashSet<>();
 
@@ -41,6 +50,9 @@ public final class Proxies {
 
     /** By proxy: since when it is {@linkplain #isStranded stranded}. */
     private final Map<Integer, Long> strandedSinceMillis = new HashMap<>();
+
+    /** The incarnations that a leader may fence off, because their refused transactions take too much memory. */
+    private final Set<Long> fenceable = new HashSet<>();
 
     private ProxyPlan plan = ProxyPlan.NONE;
     private Coverage coverage;
@@ -59,6 +71,8 @@ public final class Proxies {
         plan = newPlan;
         coverage = counts;
         for (int proxy = FIRST; proxy < FIRST + plan.count(); proxy++) {
+            choices.put(proxy, plan.drawChoices(random, cluster.config().name(), members()));
+            cluster.note(SimCluster.host(proxy) + " has " + choices.get(proxy));
             start(proxy, Draws.some(random, members(), Draws.pick(random, 1, Integer.MAX_VALUE)));
         }
         if (plan.count() > 0) {
@@ -84,6 +98,13 @@ public final class Proxies {
                 .toList();
     }
 
+    /** Returns the started proxies, except those that a leader may have fenced off, and that exit at their next transaction. */
+    public List<Integer> dependable() {
+        return started().stream()
+                .filter(proxy -> !fenceable.contains(get(proxy).proxy.facts().incarnation()))
+                .toList();
+    }
+
     /** Draws the proxy for a new connection; empty if the client uses a node. Without proxies, uses no random number. */
     public Optional<Integer> draw(Random random) {
         if (latest.isEmpty() || random.nextInt(100) >= plan.percent()) {
@@ -93,7 +114,12 @@ public final class Proxies {
                 .findFirst();
     }
 
-    /** Waits until as many proxies as the ids allow are ready and reach all members. All members must be up. */
+    /** Returns false if a proxy may have to wait for the id of another proxy. */
+    public boolean haveEnoughIds() {
+        return plan.count() <= plan.ids();
+    }
+
+    /** Waits until as many proxies as the ids allow are ready, and reach exactly the members that they may dial. All members must be up. */
     public void awaitLinks() {
         long endMillis = cluster.nowMillis() + READY_MILLIS + cluster.options().slowWorkMillis();
         while (started().size() < Math.min(plan.count(), plan.ids())
@@ -115,8 +141,9 @@ public final class Proxies {
     private boolean isLinked(int proxy) {
         ProxyFacts facts = get(proxy).proxy.facts();
         return facts.trouble().isEmpty()
-                && cluster.ring().nodeIds().stream()
-                        .allMatch(node -> facts.nodes().getOrDefault(node, false));
+                && cluster.ring().nodes().stream()
+                        .allMatch(node -> facts.nodes().getOrDefault(node.id(), false)
+                                == choices.get(proxy).dials(node.client()));
     }
 
     // ---- the supervisor
@@ -132,10 +159,14 @@ public final class Proxies {
         start(proxy, members());
     }
 
-    private void start(int proxy, List<HostPort> servers) {
+    /** @param known the {@code --servers} of a proxy without {@code --only-servers} */
+    private void start(int proxy, List<HostPort> known) {
+        ProxyPlan.Choices own = choices.get(proxy);
+        List<HostPort> servers = own.onlyServers().isEmpty() ? known : own.onlyServers();
         ClusterOptions options = cluster.options();
         cluster.world().setPowered(SimCluster.host(proxy), true);
-        latest.put(proxy, new SimProxy(cluster, proxy, servers, options.logsIn ? options.passwords : Map.of()));
+        Map<String, String> passwords = options.logsIn ? options.passwords : Map.of();
+        latest.put(proxy, new SimProxy(cluster, proxy, servers, passwords, own::addTo));
         starting.add(get(proxy));
         withoutId.add(get(proxy));
     }
@@ -192,12 +223,28 @@ public final class Proxies {
         hadDisaster = true;
     }
 
+    /** Called when a node wants to fence off proxies. The manual allows this only if refused transactions exceed their limit. */
+    void onFencing(int node) {
+        TransactionTally tally = new TransactionTally();
+        for (PartitionStore store : cluster.probe(node).store().stores()) {
+            ProxyState state = store.memory().ofProxies();
+            state.addTransactionsTo(tally, store.partition());
+            state.afterRefusals(Long.MAX_VALUE).forEach(next -> fenceable.add(next.incarnation() - 1));
+        }
+        if (tally.refusedBytes() <= cluster.config().limits().proxyStateMaxBytes()) {
+            throw cluster.failure("A node fences off a proxy without need: node " + node
+                    + " has refused transactions of only " + tally.refusedBytes() + " bytes");
+        }
+    }
+
     private void requireCause(SimProxy process, String reason) {
         ProxyFacts facts = process.proxy.facts();
         boolean hasHeir = lent.entrySet().stream()
                 .anyMatch(each -> each.getValue() == facts.id() && each.getKey() > facts.incarnation());
         if (hasHeir && reason.contains("its id")) {
             coverage.saw(Sight.PROXY_LOST_ID);
+        } else if (fenceable.contains(facts.incarnation()) && reason.contains("its id")) {
+            coverage.saw(Sight.PROXY_FENCED);
         } else if (hadDisaster && (reason.contains("was recovered") || reason.contains("other data"))) {
             coverage.saw(Sight.PROXY_LOST_CLUSTER);
         } else {

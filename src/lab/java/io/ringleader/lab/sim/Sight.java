@@ -59,7 +59,13 @@ public enum Sight {
     RECOVERED("disaster: recover has finished"),
     RECOVER_INTERRUPTED("disaster: recover was interrupted"),
     LOST_NODES_RETURN("disaster: absent nodes have returned"),
+    KILL_MASKED_BY_PROXY("proxies: clients waited at most 500 ms while a node was killed or restarted"),
+    PROXY_LINKS_DELAYED("proxies: a client gave up a write on a delayed link, and overwrote its key at a node"),
+    PROXY_KILLED_IN_FRAME("proxies: a proxy was killed within a long frame"),
+    PROXY_UNREADY_IN_TRANSACTION("proxies: a starting proxy refused the begin of a transaction"),
+    PROXY_SLEPT_IN_TRANSACTIONS("proxies: a proxy slept while the nodes aborted its transactions"),
     PROXY_LOST_ID("proxies: a proxy has ended because another proxy had its id"),
+    PROXY_FENCED("proxies: a proxy has ended because its refused transactions took too much memory"),
     PROXY_LOST_CLUSTER("proxies: a proxy has ended because of a disaster"),
     FLIPPED_BIT_REPAIRED("a replica with a flipped bit was replaced");
 

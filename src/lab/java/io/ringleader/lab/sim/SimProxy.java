@@ -2,6 +2,7 @@ package io.ringleader.lab.sim;
 
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
+import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.net.ConnectionHandler;
 import io.ringleader.net.Network;
@@ -109,6 +110,14 @@ public final class SimProxy {
             isStopping = true;
             proxy.leave(process::kill);
         }
+    }
+
+    /** Suspends the machine for this time. Its monotonic clock stands still, so the proxy cannot notice this. */
+    public void sleep(long millis) {
+        cluster.note(host + " sleeps for " + millis + " ms");
+        clock.sleep();
+        cluster.world().after(millis, clock::wake);
+        process.standStill(millis * Clock.NANOS_PER_MILLI);
     }
 
     public boolean isAwake() {

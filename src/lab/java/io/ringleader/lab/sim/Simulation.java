@@ -24,6 +24,7 @@ import io.ringleader.lab.sim.workload.Ears;
 import io.ringleader.lab.sim.workload.ImpatientClients;
 import io.ringleader.lab.sim.workload.MixedWorkload;
 import io.ringleader.lab.sim.workload.OvertakenReads;
+import io.ringleader.lab.sim.workload.ProxyScripts;
 import io.ringleader.lab.sim.workload.Regulars;
 import io.ringleader.lab.sim.workload.Rush;
 import io.ringleader.lab.sim.workload.Workload;
@@ -47,7 +48,7 @@ import java.util.stream.Stream;
  *       healed after a storm, see {@link Progress}. Short runs omit this phase, or only look for leaks.
  *   <li>Rest: all nodes are healed, and the clients stop. All replicas must become equal, a leader must be able to
  *       transfer its leadership, every node must have given back all that it took, and a damaged replica must be
- *       replaced.
+ *       replaced. Proxies follow {@link ProxyScripts}.
  *   <li>Durability: all nodes lose their power at once. Every acknowledged write must be there at every node.
  *   <li>Disaster, in some runs: more is lost than Raft survives, and {@code recover} must help, see {@link Disaster}.
  *       In other runs, operators make {@link Mistakes}.
@@ -126,6 +127,8 @@ public final class Simulation {
                 answers.onEviction();
             } else if (what.equals(SILENT)) {
                 answers.onSilentPartition();
+            } else if (what.equals(Proxies.FENCING)) {
+                cluster.proxies().onFencing(node);
             }
             plan.faults.markReached(node, times);
         }
@@ -377,6 +380,7 @@ public final class Simulation {
         }
         requireTransfer();
         requireNoLateWrites();
+        runProxyScripts();
         requireNoStaleReads();
         if (random.nextInt(8) == 0) {
             scene.disturb("flipped bit");
@@ -395,10 +399,14 @@ public final class Simulation {
             if (new ImpatientClients(cluster, random).run(cutOff, nodes.get(1)) > 0) {
                 coverage.saw(Sight.GAVE_UP);
             }
-            if (Proxies.isProxy(cutOff)) {
-                scene.disturb("a starting proxy is cut off");
-                new ImpatientClients(cluster, random).runAtStart(cutOff, nodes.get(1));
-            }
+            cluster.awaitEqualReplicas();
+        }
+    }
+
+    private void runProxyScripts() {
+        if (plan.proxies.count() > 0) {
+            scene.disturb("a proxy follows a script");
+            new ProxyScripts(cluster, random, coverage).run(!plan.load.mayFill() && !plan.mix.plansFlushes());
             cluster.awaitEqualReplicas();
         }
     }
@@ -442,7 +450,7 @@ public final class Simulation {
         cluster.runMillis(plan.cluster.lookUpsMillis()); // now each node can reach all others
         scene.disturb("start of all nodes");
         cluster.proxies().awaitLinks();
-        for (int proxy : Draws.some(random, cluster.proxies().started(), 1)) {
+        for (int proxy : Draws.some(random, cluster.proxies().dependable(), 1)) {
             clients.forEach(each -> each.verify(proxy));
         }
         clients.forEach(each -> cluster.nodes().forEach(each::verify));

@@ -105,6 +105,7 @@ final class LeftoverSweep {
         if (state.hasSeen(next)) {
             askIfLeading(partition, out -> TransactionCommands.forget(out, next, true));
         } else {
+            Marks.reached("a node wants to fence off a proxy, to forget its refused transactions");
             int channelId = ChannelIds.number(next.node(), true, 0);
             proposeIfLeading(new EmptyBatch(partition, new ProxyState.NextBatch(channelId, next.incarnation(), 0)));
         }

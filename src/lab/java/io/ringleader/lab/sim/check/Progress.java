@@ -213,7 +213,7 @@ public final class Progress {
 
     /** A proxy has links only to members, so it needs a member in the core. */
     private List<Integer> healthyProxies() {
-        return cluster.proxies().started().stream()
+        return cluster.proxies().dependable().stream()
                 .filter(proxy -> scene.troublesOf(proxy, Long.MAX_VALUE).isEmpty()
                         && core.stream().anyMatch(this::isMember))
                 .toList();

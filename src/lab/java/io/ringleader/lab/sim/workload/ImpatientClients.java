@@ -2,10 +2,14 @@ package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 
 /**
  * Clients that give up a node that is cut off, and write again at another node. When the cut ends, no old write may undo a
@@ -22,10 +26,26 @@ public final class ImpatientClients {
     /** A proxy resets a silent link no earlier than this, even with short election timeouts. */
     private static final int LINK_RESET_MILLIS = 1_600;
 
+    /** The ticks of a proxy drift by less than this until the reset. */
+    private static final int RESET_SLACK_MILLIS = 20;
+
+    /** A proxy still sends batches on a link that has been silent for this long. */
+    private static final int DEAF_MILLIS = 250;
+
+    /** A proxy is linked again within this time, even if its first packet has to be sent again. */
+    private static final int RECONNECT_MILLIS = 1_500;
+
+    /** A patient write may wait for this many commits of the other clients. */
+    private static final int COMMITS = 20;
+
     private final SimCluster cluster;
     private final Random random;
     private final List<String> keys = new ArrayList<>();
     private final List<String> overwritten = new ArrayList<>();
+
+    /** By key: the answer to the add of a patient client. */
+    private final Map<String, String> added = new TreeMap<>();
+
     private int busyClients;
 
     /** All nodes must be up, and the cluster must be at rest. */
@@ -36,32 +56,56 @@ public final class ImpatientClients {
 
     /** Cuts a node or proxy off for a while. Returns how many keys the clients have overwritten at the other node. */
     public int run(int cutOff, int other) {
-        return run(cutOff, other, false);
+        return run(cutOff, other, () -> cut(cutOff));
     }
 
     /** Restarts the proxy, and cuts it off while it starts. */
-    public void runAtStart(int proxy, int other) {
-        run(proxy, other, true);
+    void runAtStart(int proxy, int other) {
+        cluster.proxies().restart(proxy);
+        run(proxy, other, () -> {
+            cluster.runMillis(random.nextInt(START_MILLIS));
+            cut(proxy);
+        });
     }
 
-    private int run(int cutOff, int other, boolean isStarting) {
-        if (isStarting) {
-            cluster.proxies().restart(cutOff);
-        }
-        for (int i = 0; i < CLIENTS; i++) {
-            writeImpatiently(cutOff, other);
-            addPatiently(cutOff);
-        }
-        if (isStarting) {
-            cluster.runMillis(random.nextInt(START_MILLIS));
-        }
-        cluster.isolate(cutOff);
+    /**
+     * Delays the writes on the links of a proxy until the proxy has reset these links. The other direction falls silent
+     * first, so the nodes still read their ends when the delay is over.
+     */
+    int runWithDelay(int proxy, int other) {
+        String host = SimCluster.host(proxy);
+        long restMillis = LINK_RESET_MILLIS + RESET_SLACK_MILLIS - DEAF_MILLIS;
+        cluster.note("the links of " + host + " are delayed until their reset");
+        cluster.nodes()
+                .forEach(node -> cluster.world().clogLink(SimCluster.host(node), host, DEAF_MILLIS + restMillis));
+        cluster.runMillis(DEAF_MILLIS);
+        cluster.nodes().forEach(node -> cluster.world().clogLink(host, SimCluster.host(node), restMillis));
+        return run(proxy, other, () -> cluster.runMillis(restMillis));
+    }
+
+    private void cut(int server) {
+        cluster.isolate(server);
         // The node discards what it has sent to its peers after three election timeouts.
-        long leastMillis = Proxies.isProxy(cutOff) ? LINK_RESET_MILLIS : 2 * PATIENCE_MILLIS;
+        long leastMillis = Proxies.isProxy(server) ? LINK_RESET_MILLIS : 2 * PATIENCE_MILLIS;
         cluster.runMillis(Math.max(4 * cluster.options().electionTimeoutMillis, leastMillis) + SETTLE_MILLIS);
         cluster.heal();
+    }
+
+    /** @param outage returns when the server can reach the nodes again */
+    private int run(int server, int other, Runnable outage) {
+        long beganMillis = cluster.nowMillis();
+        Optional<SimProxy> process = Optional.ofNullable(cluster.proxies().get(server));
+        for (int i = 0; i < CLIENTS; i++) {
+            writeImpatiently(server, other);
+            addPatiently(server);
+        }
+        outage.run();
+        long leftMillis = beganMillis + cluster.options().commandTimeoutMillis - cluster.nowMillis();
+        boolean hasTime = leftMillis >= RECONNECT_MILLIS + COMMITS * cluster.options().storeDelayNanos / 1_000_000;
         long maxMillis = 4 * cluster.options().commandTimeoutMillis + 10_000;
         cluster.runUntil(() -> busyClients == 0, maxMillis, "the clients of a node that was cut off are answered");
+        boolean mustServe = process.filter(each -> each.exitReason().isEmpty()).isPresent()
+                && cluster.proxies().haveEnoughIds();
         cluster.requireNothingLeftBehind();
         TextClient reader = cluster.awaitLeaders().reader(other);
         for (String key : overwritten) {
@@ -69,9 +113,23 @@ public final class ImpatientClients {
                 throw cluster.failure("A write whose client had given up has undone a newer write: " + key);
             }
         }
+        added.forEach((key, answer) -> requireEffect(key, answer, reader.value(key) != null, mustServe, hasTime));
         keys.forEach(key -> reader.ask("delete " + key));
         reader.close();
         return overwritten.size();
+    }
+
+    /**
+     * @param mustServe whether the server is a proxy that had an id and has not exited. It must keep its connections open
+     * @param hasTime whether the outage has ended long enough before the command timeout
+     */
+    private void requireEffect(String key, String answer, boolean isStored, boolean mustServe, boolean hasTime) {
+        boolean isDue = mustServe && (answer.equals(TextClient.LOST) || (hasTime && !answer.contains("out of memory")));
+        if (!isStored && (isDue || answer.equals("STORED"))) {
+            throw cluster.failure("The write of a patient client has no effect: " + key + " was answered " + answer);
+        } else if (isStored && !answer.equals("STORED") && !TextClient.isUnknown(answer)) {
+            throw cluster.failure("A refused write has taken effect: " + key + " was answered " + answer);
+        }
     }
 
     private void writeImpatiently(int node, int other) {
@@ -122,7 +180,9 @@ public final class ImpatientClients {
     private void addPatiently(int node) {
         TextClient client = cluster.clientHost().unjudgedClient(node);
         busyClients++;
-        client.send(TextClient.store("add", newKey(), 0, "once"), answer -> {
+        String key = newKey();
+        client.send(TextClient.store("add", key, 0, "once"), answer -> {
+            added.put(key, answer);
             if (answer.equals("NOT_STORED") || answer.contains("given up")) {
                 throw cluster.failure("A patient client gets a wrong answer to the add of a new key: " + answer);
             }

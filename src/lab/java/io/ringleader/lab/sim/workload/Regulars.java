@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Draws;
+import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.List;
@@ -21,6 +22,8 @@ public final class Regulars extends PausingClients<SimCluster> {
     private final long waitMaxMillis;
     private final boolean mayBeFull;
 
+    private long proxyWaitMaxMillis;
+
     /** @param mayBeFull whether a write may be refused for lack of memory */
     public Regulars(
             SimCluster cluster,
@@ -35,6 +38,12 @@ public final class Regulars extends PausingClients<SimCluster> {
         this.partitions = partitions;
         this.waitMaxMillis = waitMaxMillis;
         this.mayBeFull = mayBeFull;
+        proxyWaitMaxMillis = waitMaxMillis;
+    }
+
+    /** Lowers the limit for the clients of proxies. */
+    public void promiseAtProxies(long millis) {
+        proxyWaitMaxMillis = millis;
     }
 
     @Override
@@ -62,7 +71,7 @@ public final class Regulars extends PausingClients<SimCluster> {
             boolean isServed = answer.equals("STORED")
                     || answer.endsWith("END")
                     || (mayBeFull && answer.startsWith("SERVER_ERROR out of memory"));
-            if (!isServed || waitedMillis > waitMaxMillis) {
+            if (!isServed || waitedMillis > (Proxies.isProxy(node) ? proxyWaitMaxMillis : waitMaxMillis)) {
                 throw cluster.failure("Healthy partitions do not serve: node " + node + " answers "
                         + answer.lines().toList() + " to " + command.lines().toList() + " after " + waitedMillis
                         + " ms");
