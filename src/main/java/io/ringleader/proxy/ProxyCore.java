@@ -23,7 +23,6 @@ import io.ringleader.node.session.ClientStats;
 import io.ringleader.node.session.ClientTransactions;
 import io.ringleader.node.session.NodeCommands;
 import io.ringleader.node.session.NodeQueries;
-import io.ringleader.node.session.Watchers;
 import io.ringleader.node.status.ItemStatistics;
 import io.ringleader.node.status.MemcachedNames;
 import io.ringleader.node.status.Statistics;
@@ -90,8 +89,6 @@ final class ProxyCore implements NodeQueries {
                 () -> {},
                 router,
                 ClientTransactions.of(config, router, coordinator, env.loop(), env.clock()),
-                Optional.empty(),
-                new Watchers(env.clock()),
                 view::settings,
                 feature -> feature.isIn(Feature.PROXIES.since()),
                 stats);
@@ -113,7 +110,7 @@ final class ProxyCore implements NodeQueries {
     }
 
     ClientSession newSession() {
-        return new ClientSession(services, this);
+        return new ClientSession(services, this, Optional.empty());
     }
 
     /** Called when a node has described itself. */

@@ -15,7 +15,7 @@ import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.peer.IdMessage;
 import io.ringleader.node.routing.Readiness;
 import io.ringleader.node.session.ClientServices;
-import io.ringleader.node.session.NodeCommands;
+import io.ringleader.node.session.NodeAdmin;
 import io.ringleader.node.transaction.TransactionResolver;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.MalformedBytesException;
@@ -30,7 +30,7 @@ import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /** Accepts the links of proxies, knows which link has which id, and passes on their requests and results. Runs on the client loop. */
-public final class ProxyLinks implements NodeCommands.Links, TransactionResolver.Proxies, LinkBridge.Listener {
+public final class ProxyLinks implements NodeAdmin.Links, TransactionResolver.Proxies, LinkBridge.Listener {
     private static final String TAKEN =
             "the cluster has not heard from this proxy for too long, and has given its id away";
 

@@ -4,7 +4,6 @@ import io.ringleader.loop.Loop;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
-import io.ringleader.store.command.CommandWriter;
 import java.util.stream.IntStream;
 
 /**
@@ -18,8 +17,6 @@ import java.util.stream.IntStream;
  */
 final class CatchUp implements ResultHandler {
     private static final long MAX_WAIT_NANOS = 1_000_000_000L;
-    /** Any key will do. This read does not count as an access. */
-    private static final byte[] KEY = {'?'};
 
     private final Router router;
     private final StoreHost store;
@@ -38,13 +35,9 @@ final class CatchUp implements ResultHandler {
     static void begin(Router router, StoreHost store, Loop clientLoop, Runnable then) {
         CatchUp catchUp = new CatchUp(router, store, then);
         for (int partition = 0; partition < router.partitions(); partition++) {
-            read(router, partition, catchUp);
+            router.look(partition, catchUp);
         }
         clientLoop.schedule(MAX_WAIT_NANOS, catchUp::awaitStore);
-    }
-
-    static void read(Router router, int partition, ResultHandler handler) {
-        router.ask(partition, false, out -> CommandWriter.look(out, KEY, 0, KEY.length), Long.SIZE, 0, handler, 0);
     }
 
     @Override

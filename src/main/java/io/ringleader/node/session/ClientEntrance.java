@@ -20,13 +20,13 @@ public final class ClientEntrance {
 
     /** @throws IOException if a port or the socket cannot be opened; the message says which one and why */
     public static void open(
-            Listening listening, long idleMillis, Network network, ClientServices services, NodeQueries queries)
+            Listening listening,
+            long idleMillis,
+            Network network,
+            ClientServices services,
+            Supplier<ConnectionHandler> sessions)
             throws IOException {
-        listen(
-                network,
-                listening.clients(),
-                listening.socket().stream().toList(),
-                () -> new ClientSession(services, queries));
+        listen(network, listening.clients(), listening.socket().stream().toList(), sessions);
         supervise(idleMillis, network, services);
     }
 

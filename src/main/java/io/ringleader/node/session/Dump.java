@@ -3,7 +3,7 @@ package io.ringleader.node.session;
 import java.nio.charset.StandardCharsets;
 
 /** Makes a list of keys or items, piece by piece. */
-interface Dump {
+public interface Dump {
     /** Ends a list or a backup in place of END, so no client takes it for complete. */
     byte[] NO_MEMORY =
             "SERVER_ERROR ended early: this node has no memory for the old values that were still to be read\r\n"

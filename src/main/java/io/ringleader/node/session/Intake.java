@@ -9,6 +9,7 @@ import io.ringleader.memcached.Request;
 import io.ringleader.memcached.RequestHandler;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.memcached.VersionWriter;
+import java.util.Optional;
 
 /**
  * Receives the requests of one connection from the parser, and adds them to the queue as commands. For a {@code set}, the
@@ -16,6 +17,7 @@ import io.ringleader.memcached.VersionWriter;
  */
 final class Intake implements RequestHandler {
     private final ClientServices services;
+    private final Optional<NodeCommands> node;
     private final ClientConnection client;
     private final CommandQueue queue;
     private final OpenSession session;
@@ -48,6 +50,7 @@ final class Intake implements RequestHandler {
         this.solo = solo;
         this.departure = departure;
         services = parts.services;
+        node = parts.node;
         client = parts.client;
         queue = parts.queue;
     }
@@ -85,7 +88,7 @@ final class Intake implements RequestHandler {
     private void addPlain(Request request, int toPartition) {
         expect(!isAudited() || backpressure.hasClaimed(), "a command is read only after its memory was claimed");
         Command added = queue.add(Command.Type.PLAIN, request);
-        added.replyWith(services.watchers().watched(request, client.number));
+        added.replyWith(node.isPresent() ? node.get().watched(request, client.number) : request.reply());
         added.route(request, toPartition, firstNumber, multiKeyGet);
         if (added.isWrite() && request.isRetrieval()) {
             added.expect(request.keyLength() + services.limits().itemMaxBytes() + Command.OVERHEAD_BYTES);

@@ -12,10 +12,10 @@ import io.ringleader.store.CaptureItems;
 import io.ringleader.store.Item;
 import io.ringleader.store.SnapshotCapture;
 import io.ringleader.store.command.ByteWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Lists the keys of all partitions of which this node has a replica. A list is made in pieces: the next piece is made
@@ -25,14 +25,11 @@ import java.util.List;
  * {@link SnapshotCapture} in memory.
  */
 public final class KeyDumps {
-    static final byte[] BUSY = "BUSY currently processing crawler request\r\n".getBytes(StandardCharsets.US_ASCII);
-    static final byte[] TOO_MANY_BACKUPS = "SERVER_ERROR too many backups read this partition, try again later\r\n"
-            .getBytes(StandardCharsets.US_ASCII);
     /**
      * How many backups may read a partition from this node at the same time. There is usually only one backup. But if
      * its machine loses the network, the backup counts for another hour, so this number is higher than 1.
      */
-    static final int BACKUPS_MAX = 8;
+    public static final int BACKUPS_MAX = 8;
 
     private static final byte[] NOTHING = {};
     private static final int PIECE_BYTES = 32 << 10;
@@ -59,30 +56,30 @@ public final class KeyDumps {
     }
 
     /**
-     * Begins a list. The caller reads it with {@link KeyDump#next} and ends it with {@link KeyDump#end}. Returns null
+     * Begins a list. The caller reads it with {@link KeyDump#next} and ends it with {@link KeyDump#end}. Returns empty
      * if another list is being made.
      *
      * @param limit maximal number of lines
      */
-    KeyDump begin(Line line, long limit) {
+    Optional<Dump> begin(Line line, long limit) {
         if (current != null) {
-            return null;
+            return Optional.empty();
         }
         current = new KeyDump(line, limit);
-        return current;
+        return Optional.of(current);
     }
 
     /**
-     * Returns the items of one partition, for a backup. Returns null if {@link #BACKUPS_MAX} backups are reading this
+     * Returns the items of one partition, for a backup. Returns empty if {@link #BACKUPS_MAX} backups are reading this
      * partition, because each of them may keep old values of all its items in memory.
      */
-    Dump backupOf(Administration.Backup backup) {
+    Optional<Dump> backupOf(Administration.Backup backup) {
         Integer partition = backup.partition();
         if (Collections.frequency(backups, partition) == BACKUPS_MAX) {
-            return null;
+            return Optional.empty();
         }
         backups.add(partition);
-        return new PartitionDump(backup, store, clientLoop, snapshotLoop, () -> backups.remove(partition));
+        return Optional.of(new PartitionDump(backup, store, clientLoop, snapshotLoop, () -> backups.remove(partition)));
     }
 
     /** The list of keys for one client. The snapshot loop makes the pieces, and owns the fields that it changes. */

@@ -1,8 +1,12 @@
 package io.ringleader.node.session;
 
+import java.util.Optional;
+
 /** Creates the basic parts of one session, on which all other classes of the session work. */
 final class SessionParts {
     final ClientServices services;
+    /** Empty in a proxy. */
+    final Optional<NodeCommands> node;
     /** Lets the session continue. A class runs it after each event that may have made a reply or a command ready. */
     final Runnable wakeSession;
 
@@ -15,8 +19,9 @@ final class SessionParts {
     final Cancellation cancellation;
     final Outcomes outcomes;
 
-    SessionParts(ClientServices services, Runnable wakeSession) {
+    SessionParts(ClientServices services, Optional<NodeCommands> node, Runnable wakeSession) {
         this.services = services;
+        this.node = node;
         this.wakeSession = wakeSession;
         queue = new CommandQueue(services.memory().reader, services.stats());
         client = new ClientConnection(services, queue);

@@ -31,7 +31,7 @@ final class SettingsBarrier implements ResultHandler {
 
     /** @param fail receives the error for the client if the node cannot learn the settings in time */
     static void await(ClientServices services, Runnable then, Consumer<String> fail) {
-        CatchUp.read(services.router(), RecordProposal.PARTITION, new SettingsBarrier(services, then, fail));
+        services.router().look(RecordProposal.PARTITION, new SettingsBarrier(services, then, fail));
     }
 
     @Override

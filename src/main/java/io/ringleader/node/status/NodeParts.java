@@ -12,6 +12,7 @@ import io.ringleader.node.replica.RaftHost;
 import io.ringleader.node.routing.Readiness;
 import io.ringleader.node.routing.Router;
 import io.ringleader.node.session.ClientStats;
+import io.ringleader.node.session.Watchers;
 import io.ringleader.node.transaction.Coordinator;
 import io.ringleader.node.transaction.TransactionResolver;
 import io.ringleader.storage.trash.Trash;
@@ -44,6 +45,7 @@ public record NodeParts(
         RaftHost raft,
         StoreHost store,
         Readiness readiness,
+        Watchers watchers,
         DiskWatch disk,
         Trash trash,
         long processId,

@@ -102,6 +102,7 @@ class StatisticsTest {
                         null,
                         null,
                         null,
+                        null,
                         0,
                         null,
                         null,
