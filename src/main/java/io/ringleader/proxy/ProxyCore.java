@@ -1,26 +1,24 @@
 package io.ringleader.proxy;
 
-import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Limits;
 import io.ringleader.config.ProxyTicket;
 import io.ringleader.config.RingRecord;
-import io.ringleader.config.Schema;
-import io.ringleader.config.Settings;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.LoopRef;
+import io.ringleader.memcached.Credentials;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.net.peer.Feature;
+import io.ringleader.node.Gateway;
+import io.ringleader.node.GatewayLimits;
 import io.ringleader.node.link.NodeDescription;
 import io.ringleader.node.routing.Readiness;
 import io.ringleader.node.routing.Router;
-import io.ringleader.node.routing.RouterSettings;
 import io.ringleader.node.session.ClientDrain;
 import io.ringleader.node.session.ClientEntrance;
 import io.ringleader.node.session.ClientServices;
 import io.ringleader.node.session.ClientSession;
 import io.ringleader.node.session.ClientStats;
-import io.ringleader.node.session.ClientTransactions;
 import io.ringleader.node.session.NodeCommands;
 import io.ringleader.node.session.NodeQueries;
 import io.ringleader.node.status.ItemStatistics;
@@ -36,11 +34,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The parts that a proxy shares with a node. They need the id of the proxy, the ring and the limits of a node. */
+/**
+ * The {@link Gateway} of a proxy, and the answers to {@code stats} and {@code version}. A proxy creates this object only when it has
+ * an id, because the gateway also needs the ring and the limits of a node.
+ */
 final class ProxyCore implements NodeQueries {
 
-    private static final int FAILOVER_TIMEOUTS = 3;
     private static final int BATCH_BYTES = 1 << 20;
+
+    /** A proxy leaves smaller results in the replicas than a node, because a cluster may have many more proxies than nodes. */
+    private static final int REMEMBERED_MAX_BYTES = 1 << 10;
 
     final NodeDescription.Sizes sizes;
     final Router router;
@@ -70,43 +73,44 @@ final class ProxyCore implements NodeQueries {
         id = ticket.id();
         ring = view.ring();
         version = env.process().get().get("version");
-        ClusterConfig config = config();
         LoopRef<Router.Sender> links = new LoopRef<>(env.loop());
         links.set(sender);
-        // A router counts the values of sets as results, too. Nodes cut a batch whose real results may be too large.
-        RouterSettings settings = RouterSettings.of(config)
-                .forProxy(Math.max(sizes.resultMaxBytes(), Math.min(sizes.itemMaxBytes(), BATCH_BYTES)));
-        router = new Router(id, ticket.incarnation(), ring.ring(), env.loop(), env.clock(), settings, links);
-        router.useChannels(() -> true);
-        coordinator = Coordinator.of(config, id, env.loop(), env.clock(), env.random(), router);
-        readiness = new Readiness(
-                router, env.loop(), env.clock(), () -> false, FAILOVER_TIMEOUTS * settings.attemptNanos());
-        router.leaders.inform(readiness);
-        services = ClientServices.of(
-                config,
+        Optional<Credentials> credentials = options.passwords().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Credentials(options.passwords(), true));
+        Gateway gateway = new Gateway(
+                limits(options, sizes),
+                new Gateway.Host(
+                        Readiness.Subject.PROXY,
+                        id,
+                        ticket.incarnation(),
+                        () -> false,
+                        credentials,
+                        Optional.empty(),
+                        stats),
+                // Nodes accept a proxy only when all nodes know proxies, and so all earlier features.
+                new Gateway.Cluster(
+                        ring.ring(), links, view::settings, feature -> feature.isIn(Feature.PROXIES.since())),
                 env.loop(),
                 env.clock(),
-                () -> {},
-                router,
-                ClientTransactions.of(config, router, coordinator, env.loop(), env.clock()),
-                view::settings,
-                feature -> feature.isIn(Feature.PROXIES.since()),
-                stats);
+                env.random());
+        router = gateway.router;
+        readiness = gateway.readiness;
+        coordinator = gateway.coordinator;
+        services = gateway.services;
         ClientEntrance.supervise(0, env.clientNetwork(), services);
         readiness.start();
     }
 
-    private ClusterConfig config() {
-        Settings settings = Settings.NONE
-                .with(Schema.PARTITIONS, (long) ring.partitions())
-                .with(Schema.COMMAND, (long) sizes.commandTimeoutMillis())
-                .with(Schema.ELECTION_MAX, (long) sizes.electionMaxMillis());
-        return new ClusterConfig(
-                options.passwords().isEmpty() ? settings : settings.with(Schema.AUTH_FILE, "--auth-file"),
-                options.passwords(),
-                options.limits(sizes.itemMaxBytes()).with(Limits.Size.BATCH, sizes.batchMaxBytes()),
-                List.of(),
-                List.of());
+    private static GatewayLimits limits(ProxyOptions options, NodeDescription.Sizes ofNode) {
+        // A router counts the values of sets as results, too. Nodes cut a batch whose real results may be too large.
+        long resultMaxBytes = Math.max(ofNode.resultMaxBytes(), Math.min(ofNode.itemMaxBytes(), BATCH_BYTES));
+        return new GatewayLimits(
+                ofNode.commandTimeoutMillis(),
+                ofNode.electionMaxMillis(),
+                options.limits(ofNode.itemMaxBytes()).with(Limits.Size.BATCH, ofNode.batchMaxBytes()),
+                resultMaxBytes,
+                REMEMBERED_MAX_BYTES);
     }
 
     ClientSession newSession() {
@@ -141,9 +145,7 @@ final class ProxyCore implements NodeQueries {
 
     @Override
     public Optional<String> trouble() {
-        return readiness
-                .trouble()
-                .map(text -> text.replace("this node", "this proxy").replace("other nodes", "nodes"));
+        return readiness.trouble();
     }
 
     @Override

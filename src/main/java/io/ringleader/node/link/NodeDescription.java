@@ -7,8 +7,8 @@ import io.ringleader.config.Limits;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
 import io.ringleader.config.Settings;
+import io.ringleader.node.GatewayLimits;
 import io.ringleader.node.cluster.SettingsInForce;
-import io.ringleader.node.routing.RouterSettings;
 import io.ringleader.recovery.RecoveryId;
 import io.ringleader.store.command.CachePrefixes;
 import java.util.List;
@@ -81,7 +81,7 @@ public record NodeDescription(
      *
      * @param acceptedMaxBytes the largest batch that the node accepts. It does not depend on the heap, because the proxy may
      *     follow the {@code batchMaxBytes} of a larger node
-     * @param resultMaxBytes see {@link RouterSettings#resultMaxBytes}
+     * @param resultMaxBytes see {@link GatewayLimits#resultMaxBytes}
      */
     public record Sizes(
             int itemMaxBytes,
@@ -100,7 +100,8 @@ public record NodeDescription(
                     (int) limits.itemMaxBytes(),
                     (int) limits.batchMaxBytes(),
                     (int) Math.max(limits.batchMaxBytes(), writtenBytes),
-                    (int) Math.min(RESULT_MAX_BYTES, RouterSettings.of(config).resultMaxBytes()),
+                    (int) Math.min(
+                            RESULT_MAX_BYTES, GatewayLimits.ofNode(config).resultMaxBytes()),
                     (int) config.timeouts().commandTimeoutMillis(),
                     (int) config.timeouts().electionTimeoutMaxMillis());
         }

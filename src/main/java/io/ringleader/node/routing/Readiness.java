@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Decides whether clients should use this node. They should use it if at least one partition answers the commands of
+ * Decides whether clients should use this node or proxy. They should use it if at least one partition answers the commands of
  * this node. But if the node is stopping, or if another process has replaced it, they should use another node. While no
  * client sends commands, this class itself reads from one partition after the other.
  *
@@ -34,6 +34,21 @@ public final class Readiness implements ClusterListener {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
+    /** How messages name this process, and the nodes that it should reach. */
+    public enum Subject {
+        NODE("this node", "other nodes"),
+        PROXY("this proxy", "nodes");
+
+        private final String self;
+        private final String others;
+
+        Subject(String self, String others) {
+            this.self = self;
+            this.others = others;
+        }
+    }
+
+    private final Subject subject;
     private final Router router;
     private final Loop loop;
     private final Clock clock;
@@ -59,7 +74,9 @@ public final class Readiness implements ClusterListener {
      * @param failoverNanos the longest duration of a fail-over. During a fail-over, clients should stay with this node,
      *     even if no partition answers
      */
-    public Readiness(Router router, Loop loop, Clock clock, BooleanSupplier isReplaced, long failoverNanos) {
+    public Readiness(
+            Subject subject, Router router, Loop loop, Clock clock, BooleanSupplier isReplaced, long failoverNanos) {
+        this.subject = subject;
         this.router = router;
         this.loop = loop;
         this.clock = clock;
@@ -182,7 +199,7 @@ public final class Readiness implements ClusterListener {
     /** Returns why clients should use another node now; empty if they can use this node. */
     public Optional<String> trouble() {
         if (stopping) {
-            return Optional.of("this node is stopping");
+            return Optional.of(subject.self + " is stopping");
         } else if (isReplaced.getAsBoolean()) {
             return Optional.of("another process runs this node now, so this process serves nothing: stop this process");
         }
@@ -194,9 +211,9 @@ public final class Readiness implements ClusterListener {
                     : Optional.of(
                             "this node serves nothing now: it is starting, and waits for partitions " + awaited());
         }
-        return Optional.of("this node serves nothing now: no partition has answered it "
+        return Optional.of(subject.self + " serves nothing now: no partition has answered it "
                 + (resultCount > 0 ? "for " + silentNanos / NANOS_PER_SECOND + " s" : "since it started")
-                + ", and it reaches " + reached(others()) + " of " + others().size() + " other nodes");
+                + ", and it reaches " + reached(others()) + " of " + others().size() + " " + subject.others);
     }
 
     /**

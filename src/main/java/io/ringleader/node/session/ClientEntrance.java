@@ -1,10 +1,8 @@
 package io.ringleader.node.session;
 
 import io.ringleader.budget.Budget;
-import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Listening;
-import io.ringleader.memcached.ProtocolLimits;
 import io.ringleader.net.ConnectionHandler;
 import io.ringleader.net.Network;
 import java.io.IOException;
@@ -63,10 +61,6 @@ public final class ClientEntrance {
             long nowNanos = services.clock().monotonicNanos();
             List.copyOf(services.sessions()).forEach(session -> session.yieldMemory(nowNanos, budget));
         });
-    }
-
-    public static ProtocolLimits limits(ClusterConfig config) {
-        return ProtocolLimits.ofItemMaxBytes((int) config.limits().itemMaxBytes());
     }
 
     /** @param mode as in {@code chmod}, for example 0700 */

@@ -4,7 +4,6 @@ import static io.ringleader.invariant.Invariant.expect;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringleader.budget.Budget;
-import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
@@ -12,6 +11,7 @@ import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.ProtocolLimits;
 import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.TransactionText;
+import io.ringleader.node.GatewayLimits;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
 import io.ringleader.node.transaction.Coordinator;
@@ -63,13 +63,11 @@ public final class ClientTransactions {
     private final BooleanSupplier mayRun;
 
     public static ClientTransactions of(
-            ClusterConfig config, Router router, Coordinator coordinator, Loop loop, Clock clock) {
+            GatewayLimits limits, Router router, Coordinator coordinator, Loop loop, Clock clock) {
         Budget open = new Budget(
-                config.limits().budgets().openTransactions(),
-                loop,
-                config.timeouts().commandTimeoutMillis() * Clock.NANOS_PER_MILLI / WAIT_SHARE);
+                limits.sizes().budgets().openTransactions(), loop, limits.commandTimeoutNanos() / WAIT_SHARE);
         return new ClientTransactions(
-                ProtocolLimits.ofItemMaxBytes((int) config.limits().itemMaxBytes()),
+                ProtocolLimits.ofItemMaxBytes((int) limits.sizes().itemMaxBytes()),
                 router,
                 coordinator,
                 clock,

@@ -3,8 +3,8 @@ package io.ringleader.node.status;
 import io.ringleader.budget.Ledger;
 import io.ringleader.config.Limits;
 import io.ringleader.config.Schema;
+import io.ringleader.node.GatewayLimits;
 import io.ringleader.node.apply.StoreHost;
-import io.ringleader.node.routing.RouterSettings;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -29,7 +29,7 @@ final class MemoryTable {
                 new NodeFacts.Queue(
                         "results",
                         stores.rememberedBytes(),
-                        channels * RouterSettings.of(parts.config()).resultMaxBytes()
+                        channels * GatewayLimits.ofNode(parts.config()).resultMaxBytes()
                                 + (parts.config().get(Schema.ALLOW_PROXIES) ? 2 * limits.proxyStateMaxBytes() : 0)));
         Stream<NodeFacts.Queue> ofBudgets = ledger.budgets().stream()
                 .map(budget -> new NodeFacts.Queue(budget.size().name(), budget.usedBytes(), budget.limitBytes()));

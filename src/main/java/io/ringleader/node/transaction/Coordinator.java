@@ -5,11 +5,11 @@ import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.budget.Budget;
-import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
 import io.ringleader.mark.Marks;
+import io.ringleader.node.GatewayLimits;
 import io.ringleader.node.routing.ResultHandler;
 import io.ringleader.node.routing.Router;
 import io.ringleader.store.Ballot.Outcome;
@@ -241,17 +241,17 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private long cutRuns;
 
     public static Coordinator of(
-            ClusterConfig config, int self, Loop loop, Clock clock, RandomGenerator random, Router router) {
-        long timeoutMillis = config.timeouts().commandTimeoutMillis();
+            GatewayLimits limits, int self, Loop loop, Clock clock, RandomGenerator random, Router router) {
+        long timeoutMillis = limits.commandTimeoutMillis();
         // The coordinator waits for one election of a silent participant. But it must release the other keys before
         // plain commands for these keys fail, which they do after half of the timeout.
-        long voteWaitMillis = Math.min(config.timeouts().electionTimeoutMaxMillis(), timeoutMillis / 4);
+        long voteWaitMillis = Math.min(limits.electionMaxMillis(), timeoutMillis / 4);
         Settings settings = new Settings(
                 self,
                 timeoutMillis * Clock.NANOS_PER_MILLI,
                 voteWaitMillis * Clock.NANOS_PER_MILLI,
-                config.limits().batchMaxBytes(),
-                config.limits().budgets().commits());
+                limits.sizes().batchMaxBytes(),
+                limits.sizes().budgets().commits());
         RandomGenerator pauses = new SplittableRandom(random.nextLong());
         return new Coordinator(settings, loop, clock, pauses, router);
     }
