@@ -1,5 +1,6 @@
 package io.ringleader.proxy;
 
+import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.ProxyTicket;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.BatchRequest;
@@ -9,7 +10,6 @@ import io.ringleader.node.Servers;
 import io.ringleader.node.link.LinkFrames;
 import io.ringleader.node.link.LinkMessage;
 import io.ringleader.node.link.NodeDescription;
-import io.ringleader.node.routing.RecordProposal;
 import io.ringleader.node.routing.ResultDispatcher;
 import io.ringleader.node.session.ClientEntrance;
 import io.ringleader.node.session.ClientStats;
@@ -282,7 +282,7 @@ public final class Proxy {
      */
     private void onResult(DialledLink link, BatchResult result) {
         if (result.status() == BatchResult.Status.OK
-                && core.router.awaits(result.requestId(), RecordProposal.PARTITION)) {
+                && core.router.awaits(result.requestId(), ClusterRecord.PARTITION)) {
             view.useRulesOf(link.node());
         }
         if (result.status() == BatchResult.Status.STALE && result.higherIncarnation() > ticket.incarnation()) {

@@ -21,9 +21,8 @@ import io.ringleader.node.session.ClientSession;
 import io.ringleader.node.session.ClientStats;
 import io.ringleader.node.session.NodeCommands;
 import io.ringleader.node.session.NodeQueries;
-import io.ringleader.node.status.ItemStatistics;
 import io.ringleader.node.status.MemcachedNames;
-import io.ringleader.node.status.Statistics;
+import io.ringleader.node.status.SlabStats;
 import io.ringleader.node.status.StatsLines;
 import io.ringleader.node.transaction.Coordinator;
 import io.ringleader.store.command.ByteWriter;
@@ -175,7 +174,7 @@ final class ProxyCore implements NodeQueries {
             case "items" ->
                 reply.accept(MemcachedNames.ITEMS.reply(
                         Map.of("outofmemory", services.stats().refusedWithoutMemory()), writer));
-            case "slabs" -> reply.accept(ItemStatistics.slabs(0, 0, services.stats(), writer));
+            case "slabs" -> reply.accept(SlabStats.reply(0, 0, services.stats()::report, writer));
             case "sizes" -> reply.accept(new StatsLines(writer).end());
             case "reset" -> {
                 services.stats().reset();
@@ -183,7 +182,7 @@ final class ProxyCore implements NodeQueries {
                 reply.accept(out.toByteArray());
             }
             default -> {
-                if (Statistics.ARGUMENTS.contains(argument)) {
+                if (STATS_ARGUMENTS.contains(argument)) {
                     writer.failure(NodeCommands.ONLY_AT_NODES, out);
                 } else {
                     writer.unknown(out);

@@ -1,6 +1,7 @@
 package io.ringleader.node.link;
 
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
 import io.ringleader.loop.LoopRef;
@@ -14,7 +15,6 @@ import io.ringleader.node.peer.PeerDirectory;
 import io.ringleader.node.peer.Relay;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
-import io.ringleader.node.routing.RecordProposal;
 import io.ringleader.node.status.NodeList;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,7 +125,7 @@ public final class LinkBridge implements Outbox.Proxies {
     @Override
     public void announceLeader(int partition) {
         if (reported != null) {
-            if (partition == RecordProposal.PARTITION) {
+            if (partition == ClusterRecord.PARTITION) {
                 report();
             }
             links.run(own -> own.onLeads(partition));
@@ -154,7 +154,7 @@ public final class LinkBridge implements Outbox.Proxies {
     }
 
     void report() {
-        PartitionGroup first = replicas.group(RecordProposal.PARTITION);
+        PartitionGroup first = replicas.group(ClusterRecord.PARTITION);
         boolean leads = first != null && first.raft.isLeader();
         RingRecord ring = entry.ring();
         reportedSettings = settings.get();

@@ -5,10 +5,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.ProxyTicket;
 import io.ringleader.config.RingRecord;
+import io.ringleader.node.BatchCodec;
+import io.ringleader.node.Fields;
 import io.ringleader.node.link.NodeDescription.Origin;
 import io.ringleader.node.link.NodeDescription.Rules;
 import io.ringleader.node.link.NodeDescription.Sizes;
-import io.ringleader.node.peer.PeerCodec;
 import io.ringleader.recovery.RecoveryId;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
@@ -44,14 +45,14 @@ public final class LinkCodec {
 
     static void write(ByteWriter out, LinkMessage message) {
         if (message instanceof LinkMessage.Ask ask) {
-            PeerCodec.writeRelayed(out, ask.target(), ask.request());
+            BatchCodec.writeRelayed(out, ask.target(), ask.request());
         } else if (message instanceof LinkMessage.Answer answer
                 && answer.result().writers().length > 0) {
-            PeerCodec.writeWithWriters(out, answer.result());
+            BatchCodec.writeWithWriters(out, answer.result());
         } else if (message instanceof LinkMessage.Answer answer) {
-            PeerCodec.write(out, answer.result());
+            BatchCodec.write(out, answer.result());
         } else if (message instanceof LinkMessage.Leads leads) {
-            PeerCodec.writeLeads(out, leads.partition());
+            BatchCodec.writeLeads(out, leads.partition());
         } else if (message instanceof LinkMessage.Borrow borrow) {
             write(out, BORROW, borrow.usedElsewhere().toByteArray());
         } else if (message instanceof LinkMessage.UsedIds used) {
@@ -71,7 +72,7 @@ public final class LinkCodec {
 
     private static void write(ByteWriter out, int kind, byte[] bytes) {
         out.putByte(kind);
-        PeerCodec.writeBytes(out, bytes);
+        Fields.writeBytes(out, bytes);
     }
 
     private static void write(ByteWriter out, int kind, ProxyTicket ticket) {
@@ -85,9 +86,9 @@ public final class LinkCodec {
     static LinkMessage readOfProxy(int proxy, ByteBuffer in) {
         int kind = in.get();
         return switch (kind) {
-            case PeerCodec.RELAYED_REQUEST -> new LinkMessage.Ask(in.getInt(), PeerCodec.readRequest(proxy, in));
+            case BatchCodec.RELAYED_REQUEST -> new LinkMessage.Ask(in.getInt(), BatchCodec.readRequest(proxy, in));
             case BORROW ->
-                new LinkMessage.Borrow(BitSet.valueOf(PeerCodec.readBytes(in)).get(0, ChannelIds.PROXIES));
+                new LinkMessage.Borrow(BitSet.valueOf(Fields.readBytes(in)).get(0, ChannelIds.PROXIES));
             case IDENTIFY -> new LinkMessage.Identify(readTicket(in));
             default -> throw new IllegalArgumentException("No message of a proxy has the kind " + kind + ".");
         };
@@ -96,15 +97,15 @@ public final class LinkCodec {
     public static LinkMessage readOfNode(int node, ByteBuffer in) {
         int kind = in.get();
         return switch (kind) {
-            case PeerCodec.RESULT -> new LinkMessage.Answer(PeerCodec.readLongResult(node, in));
-            case PeerCodec.RESULT_WITH_WRITERS ->
-                new LinkMessage.Answer(PeerCodec.readWriters(PeerCodec.readLongResult(node, in), in));
-            case PeerCodec.LEADS -> new LinkMessage.Leads(in.getInt());
+            case BatchCodec.RESULT -> new LinkMessage.Answer(BatchCodec.readLongResult(node, in));
+            case BatchCodec.RESULT_WITH_WRITERS ->
+                new LinkMessage.Answer(BatchCodec.readWriters(BatchCodec.readLongResult(node, in), in));
+            case BatchCodec.LEADS -> new LinkMessage.Leads(in.getInt());
             case DESCRIBED -> new LinkMessage.Described(readDescription(in));
-            case USED_IDS -> new LinkMessage.UsedIds(BitSet.valueOf(PeerCodec.readBytes(in)));
+            case USED_IDS -> new LinkMessage.UsedIds(BitSet.valueOf(Fields.readBytes(in)));
             case LENT -> new LinkMessage.Lent(readTicket(in));
             case WELCOME -> new LinkMessage.Welcome(readTicket(in));
-            case REVOKED -> new LinkMessage.Revoked(new String(PeerCodec.readBytes(in), US_ASCII));
+            case REVOKED -> new LinkMessage.Revoked(new String(Fields.readBytes(in), US_ASCII));
             default -> throw new IllegalArgumentException("No message of a node has the kind " + kind + ".");
         };
     }
@@ -128,11 +129,11 @@ public final class LinkCodec {
         out.putLong(node.origin().recovery().term());
         out.putLong(node.origin().recovery().tiebreaker());
         out.putByte(node.origin().isCopy() ? 1 : 0);
-        PeerCodec.writeBytes(out, node.ring().encode());
+        Fields.writeBytes(out, node.ring().encode());
         out.putInt(node.addresses().size());
         node.addresses().forEach((id, address) -> {
             out.putInt(id);
-            PeerCodec.writeBytes(out, address.toString().getBytes(US_ASCII));
+            Fields.writeBytes(out, address.toString().getBytes(US_ASCII));
         });
         out.putInt(node.outsiders().size());
         node.outsiders().forEach(out::putInt);
@@ -145,7 +146,7 @@ public final class LinkCodec {
                         rules.flushesOnlyCaches(),
                         rules.hasPlainVersion())
                 .forEach(flag -> out.putByte(flag ? 1 : 0));
-        PeerCodec.writeBytes(out, rules.cached().encode());
+        Fields.writeBytes(out, rules.cached().encode());
         Sizes sizes = node.sizes();
         IntStream.of(
                         sizes.itemMaxBytes(),
@@ -160,12 +161,12 @@ public final class LinkCodec {
     private static NodeDescription readDescription(ByteBuffer in) {
         int id = in.getInt();
         Origin origin = new Origin(in.getLong(), new RecoveryId(in.getLong(), in.getLong()), in.get() == 1);
-        RingRecord ring = RingRecord.decode(PeerCodec.readBytes(in));
+        RingRecord ring = RingRecord.decode(Fields.readBytes(in));
         Map<Integer, HostPort> addresses = new TreeMap<>();
         for (int left = in.getInt(); left > 0; left--) {
-            addresses.put(in.getInt(), HostPort.of(new String(PeerCodec.readBytes(in), US_ASCII)));
+            addresses.put(in.getInt(), HostPort.of(new String(Fields.readBytes(in), US_ASCII)));
         }
-        List<Integer> outsiders = PeerCodec.readNodes(in);
+        List<Integer> outsiders = Fields.readNodes(in);
         Rules rules = new Rules(
                 in.getLong(),
                 in.get() == 1,
@@ -179,7 +180,7 @@ public final class LinkCodec {
     }
 
     private static CachePrefixes readPrefixes(ByteBuffer in) {
-        byte[] bytes = PeerCodec.readBytes(in);
+        byte[] bytes = Fields.readBytes(in);
         return CachePrefixes.decode(bytes, 0, bytes.length);
     }
 }

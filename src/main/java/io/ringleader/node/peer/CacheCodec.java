@@ -3,6 +3,7 @@ package io.ringleader.node.peer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringleader.net.peer.Feature;
+import io.ringleader.node.Fields;
 import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
@@ -36,13 +37,13 @@ final class CacheCodec {
             out.putByte(PREFIXES_AND_KEPT);
             out.putInt(file.node());
             out.putLong(file.incarnation());
-            PeerCodec.writeBytes(out, file.prefixes().encode());
+            Fields.writeBytes(out, file.prefixes().encode());
         } else if (message instanceof CacheMessage.Prefixes file) {
             out.putByte(PREFIXES);
             out.putInt(file.node());
             out.putLong(file.incarnation());
             out.putInt(file.prefixes().texts().size());
-            file.prefixes().texts().forEach(text -> PeerCodec.writeBytes(out, text.getBytes(UTF_8)));
+            file.prefixes().texts().forEach(text -> Fields.writeBytes(out, text.getBytes(UTF_8)));
         } else if (message instanceof CacheMessage.Usage usage) {
             out.putByte(USAGE);
             out.putInt(usage.partition());
@@ -51,7 +52,7 @@ final class CacheCodec {
         } else if (message instanceof CacheMessage.Uses uses) {
             out.putByte(USES);
             out.putInt(uses.partition());
-            PeerCodec.writeBytes(out, uses.hashes());
+            Fields.writeBytes(out, uses.hashes());
         }
     }
 
@@ -59,9 +60,9 @@ final class CacheCodec {
         return switch (kind) {
             case PREFIXES -> new CacheMessage.Prefixes(in.getInt(), in.getLong(), readPrefixes(in));
             case PREFIXES_AND_KEPT ->
-                new CacheMessage.Prefixes(in.getInt(), in.getLong(), decode(PeerCodec.readBytes(in)));
+                new CacheMessage.Prefixes(in.getInt(), in.getLong(), decode(Fields.readBytes(in)));
             case USAGE -> new CacheMessage.Usage(in.getInt(), in.getLong(), in.getLong());
-            case USES -> new CacheMessage.Uses(in.getInt(), PeerCodec.readBytes(in));
+            case USES -> new CacheMessage.Uses(in.getInt(), Fields.readBytes(in));
             default -> throw new IllegalArgumentException("No message about caches has the kind " + kind + ".");
         };
     }
@@ -77,7 +78,7 @@ final class CacheCodec {
     private static CachePrefixes readPrefixes(ByteBuffer in) {
         List<String> texts = new ArrayList<>();
         for (int left = in.getInt(); left > 0; left--) {
-            texts.add(new String(PeerCodec.readBytes(in), UTF_8));
+            texts.add(new String(Fields.readBytes(in), UTF_8));
         }
         return new CachePrefixes(texts);
     }

@@ -7,6 +7,7 @@ import io.ringleader.loop.LoopRef;
 import io.ringleader.net.peer.AddressBook;
 import io.ringleader.net.peer.LogEnd;
 import io.ringleader.net.peer.Peers;
+import io.ringleader.node.BatchCodec;
 import io.ringleader.node.Environment;
 import io.ringleader.node.Servers;
 import io.ringleader.node.cluster.ClusterEntry;
@@ -137,7 +138,7 @@ public final class Gossip {
         book.entries().forEach((about, newest) -> outbox.send(node, about, newest));
         book.logEnds().forEach(logEnd -> outbox.send(node, logEnd));
         outbox.sendSmall(node, this::describeMachine);
-        replicas.led().forEach(partition -> outbox.sendSmall(node, out -> PeerCodec.writeLeads(out, partition)));
+        replicas.led().forEach(partition -> outbox.sendSmall(node, out -> BatchCodec.writeLeads(out, partition)));
     }
 
     /** Writes the time on this machine's clock, and how much memory this node has for items. */

@@ -9,8 +9,6 @@ import io.ringleader.store.command.Result;
  * one record of each revision. So if two nodes change the same record, one of them loses.
  */
 public interface RecordProposal extends ResultHandler {
-    int PARTITION = 0;
-
     /** @param isStored false if another record has this revision, or a higher revision */
     void onDecided(boolean isStored);
 
@@ -23,7 +21,7 @@ public interface RecordProposal extends ResultHandler {
     default void submit(ClusterRecord record, Router router) {
         byte[] bytes = record.encode();
         router.ask(
-                PARTITION,
+                ClusterRecord.PARTITION,
                 true,
                 out -> CommandWriter.ring(out, record.revision(), bytes),
                 bytes.length + Long.SIZE,

@@ -2,6 +2,7 @@ package io.ringleader.node.session;
 
 import io.ringleader.memcached.StatsWriter;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -9,6 +10,22 @@ import java.util.function.Consumer;
  * {@link #stats} calls {@code reply} on the same loop, either immediately or later.
  */
 public interface NodeQueries {
+    /** The arguments of {@code stats} that a node knows. */
+    Set<String> STATS_ARGUMENTS = Set.of(
+            "",
+            "settings",
+            "items",
+            "slabs",
+            "sizes",
+            "conns",
+            "reset",
+            "raft",
+            "recovery",
+            "ring",
+            "memory",
+            "transactions",
+            "digests");
+
     void stats(String argument, StatsWriter writer, Consumer<byte[]> reply);
 
     String version();

@@ -1,7 +1,7 @@
 package io.ringleader.node.session;
 
+import io.ringleader.config.ClusterRecord;
 import io.ringleader.loop.Clock;
-import io.ringleader.node.routing.RecordProposal;
 import io.ringleader.node.routing.ResultHandler;
 import java.util.function.Consumer;
 
@@ -31,7 +31,7 @@ final class SettingsBarrier implements ResultHandler {
 
     /** @param fail receives the error for the client if the node cannot learn the settings in time */
     static void await(ClientServices services, Runnable then, Consumer<String> fail) {
-        services.router().look(RecordProposal.PARTITION, new SettingsBarrier(services, then, fail));
+        services.router().look(ClusterRecord.PARTITION, new SettingsBarrier(services, then, fail));
     }
 
     @Override

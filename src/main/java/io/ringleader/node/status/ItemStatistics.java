@@ -9,7 +9,6 @@ import io.ringleader.store.Item;
 import io.ringleader.store.StoreCounters;
 import io.ringleader.store.StoreCounters.Counter;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,11 +18,7 @@ import java.util.function.Consumer;
  * Answers {@code stats items}, {@code stats slabs} and {@code stats sizes}. memcached divides its items into slab
  * classes by size, and tools expect such classes. Ringleader has none, so it reports all items in class 1.
  */
-public final class ItemStatistics {
-    private static final List<String> COMMANDS = List.of(
-            "get_hits", "cmd_set", "delete_hits", "incr_hits", "decr_hits", "cas_hits", "cas_badval", "touch_hits");
-    /** memcached allocates the memory of a class in pages of this size. */
-    private static final long PAGE_BYTES = 1 << 20;
+final class ItemStatistics {
     /** The width of each step in memcached's histogram of sizes. */
     private static final int SIZE_STEP_BYTES = 32;
 
@@ -51,31 +46,7 @@ public final class ItemStatistics {
     }
 
     byte[] slabs(StatsWriter writer) {
-        return slabs(store.items(), store.bytes(), clients, writer);
-    }
-
-    /**
-     * Answers {@code stats slabs} as if all items were in a single slab class. The chunks of this class have the
-     * average size of an item, and each item takes one chunk.
-     */
-    public static byte[] slabs(long items, long bytes, ClientStats clients, StatsWriter writer) {
-        long chunkBytes = items == 0 ? Item.OVERHEAD_BYTES : Math.max(1, bytes / items);
-        long chunksPerPage = Math.max(1, PAGE_BYTES / chunkBytes);
-        long pages = (items + chunksPerPage - 1) / chunksPerPage;
-        StatsLines lines = new StatsLines(writer);
-        lines.stat("1:chunk_size", chunkBytes);
-        lines.stat("1:chunks_per_page", chunksPerPage);
-        lines.stat("1:total_pages", pages);
-        lines.stat("1:total_chunks", pages * chunksPerPage);
-        lines.stat("1:used_chunks", items);
-        lines.stat("1:free_chunks", pages * chunksPerPage - items);
-        lines.stat("1:free_chunks_end", 0);
-        Map<String, Long> commands = new HashMap<>();
-        clients.report(commands::put);
-        COMMANDS.forEach(name -> lines.stat("1:" + name, commands.get(name)));
-        lines.stat("active_slabs", items == 0 ? 0 : 1);
-        lines.stat("total_malloced", bytes);
-        return lines.end();
+        return SlabStats.reply(store.items(), store.bytes(), clients::report, writer);
     }
 
     /** Answers {@code stats sizes} with a histogram of the sizes of all items. */

@@ -20,29 +20,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Answers the commands of {@link NodeQueries} with facts from several loops. */
 public final class Statistics implements NodeQueries {
-    /** The arguments of {@code stats} that a node knows. */
-    public static final Set<String> ARGUMENTS = Set.of(
-            "",
-            "settings",
-            "items",
-            "slabs",
-            "sizes",
-            "conns",
-            "reset",
-            "raft",
-            "recovery",
-            "ring",
-            "memory",
-            "transactions",
-            "digests");
-
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     private static final String NO_ANSWER = "not read: a thread of this node does not answer";
 
@@ -93,7 +76,7 @@ public final class Statistics implements NodeQueries {
 
     @Override
     public void stats(String argument, StatsWriter writer, Consumer<byte[]> reply) {
-        if (!ARGUMENTS.contains(argument)) {
+        if (!STATS_ARGUMENTS.contains(argument)) {
             reply.accept(written(writer::unknown));
             return;
         }

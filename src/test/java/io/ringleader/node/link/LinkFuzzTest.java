@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import io.ringleader.net.CapturedLog;
+import io.ringleader.node.Fields;
 import io.ringleader.node.OneThreadCluster;
-import io.ringleader.node.peer.PeerCodec;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.ChannelIds;
@@ -204,7 +204,7 @@ class LinkFuzzTest {
                 + (op == Op.ARITHMETIC ? 1 + Integer.bitCount(options & Options.VIVIFY) : 0);
         LongStream.generate(this::number).limit(operands).forEach(out::putLong);
         if (op == Op.STORE) {
-            PeerCodec.writeBytes(out, value);
+            Fields.writeBytes(out, value);
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.net.peer.AddressBook;
 import io.ringleader.net.peer.LogEnd;
+import io.ringleader.node.BatchCodec;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.CacheMessage;
@@ -79,24 +80,24 @@ class PeerBytesTest {
                 77,
                 new TreeMap<>(Map.of(1, 65537L)),
                 new ClusterOptions().changed(options -> options.nodes = 1).ringRecord());
-        messages.put("Request", out -> PeerCodec.write(out, REQUEST));
+        messages.put("Request", out -> BatchCodec.write(out, REQUEST));
         messages.put(
                 "ResponseWithIndexes",
-                out -> PeerCodec.write(
+                out -> BatchCodec.write(
                         out, new BatchResult(20, BatchResult.Status.OK, 2, 2, DATA).at(50, 51, new long[] {48, 50})));
         messages.put(
                 "ResponseWithWriters",
-                out -> PeerCodec.writeWithWriters(
+                out -> BatchCodec.writeWithWriters(
                         out,
                         BatchResult.ok(20, 1, DATA).at(50, 51, new long[] {48}).withWriters(new long[] {7})));
-        messages.put("RelayedRequest", out -> PeerCodec.writeRelayed(out, 4, REQUEST));
+        messages.put("RelayedRequest", out -> BatchCodec.writeRelayed(out, 4, REQUEST));
         messages.put("Health", out -> PeerCodec.write(out, new Health(true, false, false, false, Health.Syncs.SLOW)));
         messages.put("Clocks", out -> PeerCodec.writeClocks(out, 31));
         messages.put("Replica", out -> PeerCodec.write(out, 1, new ReplicaStatus(FROM, 5, true, 4, 6)));
         messages.put("NewNode", out -> PeerCodec.write(out, new ClusterBootstrap.NewNode(FROM, TO)));
         messages.put("Cluster", out -> PeerCodec.write(out, cluster));
         messages.put("Memory", out -> PeerCodec.write(out, new MemoryShares.Room(40, 41)));
-        messages.put("Leads", out -> PeerCodec.writeLeads(out, 1));
+        messages.put("Leads", out -> BatchCodec.writeLeads(out, 1));
         messages.put(
                 "NewestProcess",
                 out -> PeerCodec.write(

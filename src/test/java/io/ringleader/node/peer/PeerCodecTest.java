@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.net.peer.AddressBook;
+import io.ringleader.node.BatchCodec;
 import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import io.ringleader.node.cluster.Cluster;
@@ -168,11 +169,11 @@ class PeerCodecTest {
 
     private static void write(ByteWriter out, int partition, Object message) {
         if (message instanceof BatchRequest request) {
-            PeerCodec.write(out, request);
+            BatchCodec.write(out, request);
         } else if (message instanceof Relayed relayed) {
-            PeerCodec.writeRelayed(out, relayed.target(), relayed.request());
+            BatchCodec.writeRelayed(out, relayed.target(), relayed.request());
         } else if (message instanceof BatchResult response) {
-            PeerCodec.write(out, response);
+            BatchCodec.write(out, response);
         } else if (message instanceof ReadRound round) {
             ReadRoundCodec.write(out, round);
         } else if (message instanceof LeaseNote note) {
