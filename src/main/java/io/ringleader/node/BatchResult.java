@@ -126,7 +126,7 @@ public record BatchResult(
     /**
      * Returns a result with {@link Status#STALE}.
      *
-     * @param incarnation the highest {@linkplain Environment#incarnation() incarnation} of the asking node that the
+     * @param incarnation the highest incarnation of the asking node that the
      *     partition knows
      */
     public static BatchResult stale(long requestId, long incarnation) {

@@ -43,7 +43,7 @@ public final class LinkCodec {
 
     private LinkCodec() {}
 
-    static void write(ByteWriter out, LinkMessage message) {
+    public static void write(ByteWriter out, LinkMessage message) {
         if (message instanceof LinkMessage.Ask ask) {
             BatchCodec.writeRelayed(out, ask.target(), ask.request());
         } else if (message instanceof LinkMessage.Answer answer
@@ -83,7 +83,7 @@ public final class LinkCodec {
     }
 
     /** Reads a message of the proxy with this id. No error repeats the bytes, because the node logs the error. */
-    static LinkMessage readOfProxy(int proxy, ByteBuffer in) {
+    public static LinkMessage readOfProxy(int proxy, ByteBuffer in) {
         int kind = in.get();
         return switch (kind) {
             case BatchCodec.RELAYED_REQUEST -> new LinkMessage.Ask(in.getInt(), BatchCodec.readRequest(proxy, in));

@@ -15,7 +15,7 @@ public final class LinkFrames {
     public static final long TICK_NANOS = 100 * Clock.NANOS_PER_MILLI;
 
     /** A node claims memory before it reads a longer message. */
-    static final int SHORT_BYTES = 8 << 10;
+    public static final int SHORT_BYTES = 8 << 10;
 
     private static final int HEADER_BYTES = 8;
     private static final byte[] PING = new byte[HEADER_BYTES];
@@ -113,12 +113,12 @@ public final class LinkFrames {
     }
 
     /** Returns how much of a long message has arrived. */
-    int arrivedBytes() {
+    public int arrivedBytes() {
         return arriving == null ? 0 : arriving.position();
     }
 
     /** Returns about how much output the other end has taken. */
-    long takenBytes() {
+    public long takenBytes() {
         return writtenBytes - connection.pendingOutputBytes();
     }
 
@@ -131,7 +131,7 @@ public final class LinkFrames {
         }
     }
 
-    void forgetSilence() {
+    public void forgetSilence() {
         silentTicks = 0;
     }
 

@@ -5,11 +5,11 @@ import io.ringleader.node.BatchRequest;
 import io.ringleader.node.BatchResult;
 import java.util.BitSet;
 
-/** A message between a proxy and a node. A set of ids has bit 0 for the first id of the {@link IdPool}. */
+/** A message between a proxy and a node. A set of ids has bit 0 for the first id of the {@code IdPool}. */
 public sealed interface LinkMessage {
     // ---- from the proxy
 
-    /** Asks for an id. The node answers with {@link Lent}, or with {@link UsedIds} if it has no id yet. See {@link IdLender}. */
+    /** Asks for an id. The node answers with {@link Lent}, or with {@link UsedIds} if it has no id yet. See {@code IdLender}. */
     record Borrow(BitSet usedElsewhere) implements LinkMessage {}
 
     /** Names the id of this link. The node answers with {@link Welcome} or {@link Revoked}. */

@@ -55,7 +55,7 @@ public record NodeDescription(
             boolean flushesOnlyCaches,
             boolean hasPlainVersion,
             CachePrefixes cached) {
-        static Rules of(long version, boolean isOfLeader, SettingsInForce settings, ClusterConfig config) {
+        public static Rules of(long version, boolean isOfLeader, SettingsInForce settings, ClusterConfig config) {
             return new Rules(
                     version,
                     isOfLeader,
@@ -93,7 +93,7 @@ public record NodeDescription(
         /** Less than for a node, because a cluster may have many more proxies than nodes. */
         private static final int RESULT_MAX_BYTES = 256 << 10;
 
-        static Sizes of(ClusterConfig config) {
+        public static Sizes of(ClusterConfig config) {
             Limits limits = config.limits();
             long writtenBytes = Math.min(Limits.of(config.settings()).batchMaxBytes(), limits.frameMaxBytes() / 2);
             return new Sizes(

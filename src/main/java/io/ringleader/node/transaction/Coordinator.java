@@ -693,17 +693,17 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         return HOLDERS + random.nextInt(HOLDERS);
     }
 
-    int self() {
+    public int self() {
         return settings.self;
     }
 
     /** Whether this process coordinates the transaction and has not finished it yet. */
-    boolean coordinates(TransactionId id) {
+    public boolean coordinates(TransactionId id) {
         return isMine(id) && unfinished.containsKey(id.number());
     }
 
     /** Whether this process has begun the transaction under its present incarnation. */
-    boolean isMine(TransactionId id) {
+    public boolean isMine(TransactionId id) {
         return id.node() == settings.self && id.incarnation() == router.incarnation.current();
     }
 
