@@ -81,7 +81,7 @@ class ArchitectureTest {
         arrows.put("storage", List.of("recovery", "mark", "invariant", "loop", "raft"));
         arrows.put("net", List.of("recovery", "invariant", "loop", "budget"));
         arrows.put("config", List.of("recovery", "loop", "budget", "ring"));
-        List<String> belowNode = List.of(
+        List<String> belowGateway = List.of(
                 "mark",
                 "invariant",
                 "loop",
@@ -94,23 +94,30 @@ class ArchitectureTest {
                 "storage",
                 "net",
                 "config");
-        arrows.put("node.cluster", belowNode);
-        arrows.put("node.routing", belowNode);
-        arrows.put("node.apply", and(belowNode, "node.routing"));
-        arrows.put("node.persist", belowNode);
-        List<String> belowReplica = and(belowNode, "node.routing", "node.apply", "node.persist");
+        arrows.put("gateway.routing", belowGateway);
+        arrows.put("gateway.transaction", and(belowGateway, "gateway.routing"));
+        arrows.put("gateway.session", and(belowGateway, "gateway.routing", "gateway.transaction"));
+        arrows.put("gateway.link", belowGateway);
+        arrows.put("gateway", belowGateway);
+        List<String> belowNode = and(belowGateway, "gateway");
+        arrows.put("proxy", belowNode);
+        List<String> withRouter = and(belowGateway, "gateway.routing");
+        arrows.put("node.cluster", withRouter);
+        arrows.put("node.apply", withRouter);
+        arrows.put("node.persist", belowGateway);
+        List<String> belowReplica = and(withRouter, "node.apply", "node.persist");
         arrows.put("node.replica", belowReplica);
-        arrows.put("node.transaction", and(belowReplica, "node.replica"));
+        arrows.put("node.transaction", and(withRouter, "gateway.transaction"));
         arrows.put("node.peer", and(belowReplica, "node.cluster", "node.replica"));
-        List<String> belowSession = and(belowReplica, "node.cluster", "node.replica", "node.transaction");
-        arrows.put("node.session", belowSession);
-        arrows.put("node.status", and(belowSession, "node.session"));
-        arrows.put("node.link", and(belowSession, "node.peer", "node.session", "node.status"));
+        List<String> belowAdmin =
+                and(belowNode, "node.cluster", "node.apply", "node.persist", "node.replica", "node.transaction");
+        arrows.put("node.admin", belowAdmin);
+        arrows.put("node.status", and(belowAdmin, "node.admin"));
+        arrows.put("node.link", and(belowAdmin, "node.peer", "node.admin", "node.status"));
         arrows.put("node", belowNode);
-        arrows.put("proxy", and(belowNode, "node"));
         arrows.put("backup", List.of("loop", "raft", "store", "storage", "net", "config", "node.persist"));
         arrows.put("page", List.of());
-        arrows.put("http", List.of("loop", "net", "config", "node", "proxy", "page"));
+        arrows.put("http", List.of("loop", "net", "config", "gateway", "node", "proxy", "page"));
         List<String> belowCli = List.of(
                 "loop",
                 "budget",
@@ -120,6 +127,7 @@ class ArchitectureTest {
                 "storage",
                 "net",
                 "config",
+                "gateway",
                 "node",
                 "proxy",
                 "backup",
@@ -163,17 +171,21 @@ class ArchitectureTest {
         return Stream.concat(some.stream(), Stream.of(more)).toList();
     }
 
-    /**
-     * The classes that all parts of a node share. These classes must use no part. Only {@code Node} may use all parts.
-     */
-    private static final Set<String> SHARED_IN_NODE =
-            Set.of("BatchRequest", "BatchResult", "Durations", "Environment", "Servers");
+    /** The classes that all parts of a gateway or of a node share. These classes must use no part. */
+    private static final Set<String> SHARED = Set.of(
+            "gateway.BatchCodec",
+            "gateway.BatchRequest",
+            "gateway.BatchResult",
+            "gateway.Durations",
+            "gateway.Fields",
+            "gateway.GatewayLimits",
+            "gateway.Servers",
+            "gateway.SettingsInForce",
+            "node.Environment");
 
-    private static boolean isSharedInNode(JavaClass type) {
-        String name = type.getName();
-        return name.startsWith(ROOT + "node.")
-                && SHARED_IN_NODE.contains(
-                        name.substring((ROOT + "node.").length()).replaceFirst("\\$.*", ""));
+    private static boolean isShared(JavaClass type) {
+        return SHARED.stream()
+                .anyMatch(name -> fileOf(type.getBaseComponentType()).equals(ROOT + name));
     }
 
     /** Every package may use these libraries and java.*. The next list names further libraries for some packages. */
@@ -206,7 +218,7 @@ class ArchitectureTest {
                             .should()
                             .onlyDependOnClassesThat(resideInAnyPackage(known.toArray(String[]::new))
                                     .or(describe("are primitive", ArchitectureTest::isPrimitive))
-                                    .or(describe("are shared", ArchitectureTest::isSharedInNode))));
+                                    .or(describe("are shared", ArchitectureTest::isShared))));
                 }));
     }
 
@@ -236,17 +248,24 @@ class ArchitectureTest {
     }
 
     @Test
-    void sharedClassesOfANodeKnowNoneOfItsParts() {
+    void sharedClassesKnowNoPartOfAGatewayOrNode() {
         check(noClasses()
-                .that(describe("are shared", ArchitectureTest::isSharedInNode))
+                .that(describe("are shared", ArchitectureTest::isShared))
                 .should()
-                .dependOnClassesThat(describe(
-                        "are parts of a node",
-                        type -> type.getName().startsWith(ROOT + "node.") && !isSharedInNode(type))));
+                .dependOnClassesThat(resideInAnyPackage(ROOT + "gateway..", ROOT + "node..")
+                        .and(describe("are not shared", type -> !isShared(type)))));
+    }
+
+    @Test
+    void neitherTheGatewayNorTheProxyUsesANode() {
+        check(noClasses()
+                .that(resideInAnyPackage(ROOT + "gateway..", ROOT + "proxy.."))
+                .should()
+                .dependOnClassesThat(resideInAPackage(ROOT + "node..")));
     }
 
     @ParameterizedTest
-    @CsvSource({"node.replica", "node.session"})
+    @CsvSource({"node.replica", "node.admin", "gateway.session"})
     void theClassesOfAPackageFormNoCycle(String name) {
         SliceAssignment byFile = new SliceAssignment() {
             @Override
@@ -265,7 +284,7 @@ class ArchitectureTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"node.replica", "node.session", "node.routing", "node.peer"})
+    @CsvSource({"node.replica", "node.admin", "gateway.session", "gateway.routing", "node.peer"})
     void noClassAssignsTheFieldsOfAnother(String name) {
         assertThat(CLASSES.that(resideInAPackage(ROOT + name)).stream()
                         .flatMap(type -> type.getFieldAccessesToSelf().stream())
@@ -286,7 +305,7 @@ class ArchitectureTest {
                 .filter(name -> name.startsWith(ROOT))
                 .map(name -> name.substring(ROOT.length()))
                 .filter(name -> !name.equals("lab"))
-                .map(name -> name.replaceFirst("^(((cli|lab|node)\\.)?[^.]+).*", "$1"))
+                .map(name -> name.replaceFirst("^(((cli|lab|node|gateway)\\.)?[^.]+).*", "$1"))
                 .collect(Collectors.toSet());
         assertThat(ARROWS.keySet()).containsAll(packages);
     }
@@ -342,9 +361,10 @@ class ArchitectureTest {
                 .allMatch(file -> Files.exists(file.resolveSibling("package-info.java")));
     }
 
-    @Test
-    void everyPartOfANodeNamesItsLoop() {
-        assertThat(sources("main/java/io/ringleader/node"))
+    @ParameterizedTest
+    @CsvSource({"gateway", "node"})
+    void everyPartOfANodeNamesItsLoop(String half) {
+        assertThat(sources("main/java/io/ringleader/" + half))
                 .filteredOn(file -> file.endsWith("package-info.java"))
                 .allMatch(file -> String.join(" ", read(file)).matches(".*(client|raft|store|log|snapshot) loop.*"));
     }

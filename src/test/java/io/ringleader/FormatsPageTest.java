@@ -73,6 +73,7 @@ class FormatsPageTest {
     void thePageHasEveryMessageBetweenNodes() throws IOException {
         String tables = tables("## Between nodes: messages");
         Map<Integer, String> kinds = constants("node/peer/PeerCodec.java");
+        kinds.putAll(constants("gateway/BatchCodec.java"));
         kinds.putAll(constants("raft/MessageCodec.java"));
         kinds.forEach((code, name) -> assertThat(tables).as(name).contains("\n| " + code + " | "));
     }

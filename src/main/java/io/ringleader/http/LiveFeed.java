@@ -1,6 +1,6 @@
 package io.ringleader.http;
 
-import io.ringleader.node.Durations;
+import io.ringleader.gateway.Durations;
 import io.ringleader.node.status.NodeFacts;
 import io.ringleader.node.status.ReplicaFacts;
 import java.util.ArrayList;

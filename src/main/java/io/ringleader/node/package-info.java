@@ -1,5 +1,5 @@
 /**
- * One node: its loops, and the classes that run on each.
+ * One node: a {@linkplain io.ringleader.gateway gateway} and replicas. These are its loops, and the classes that run on each.
  *
  * <pre>
  *   ClientSession - Router          client loop     bytes to batches, batches to the leader, results to bytes
@@ -19,8 +19,7 @@
  * the store loop does not overwrite the captured items, but writes to copies. A loop that no longer needs its capture
  * sets a flag in the capture. If the store loop sees this flag late, it only copies a little more than necessary.
  *
- * <p>Read {@code Environment} first, which has all that a node uses from outside, then {@code Node}.
- * {@code BatchRequest} and {@code BatchResult} are the messages between a router and a replica. Then read the classes
- * of the table from top to bottom; they are in the packages below.
+ * <p>Read {@code Environment} first, which has all that a node uses from outside, then {@code Node}. Then read
+ * the classes of the table from top to bottom. docs/architecture.md lists their packages.
  */
 package io.ringleader.node;

@@ -3,8 +3,8 @@ package io.ringleader.proxy;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.config.RingRecord;
-import io.ringleader.node.cluster.SettingsInForce;
-import io.ringleader.node.link.NodeDescription;
+import io.ringleader.gateway.SettingsInForce;
+import io.ringleader.gateway.link.NodeDescription;
 
 /** The newest ring, and the settings in force, as the nodes of one {@linkplain NodeDescription.Origin origin} describe them. */
 final class ClusterView {

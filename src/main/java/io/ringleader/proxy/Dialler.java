@@ -1,10 +1,10 @@
 package io.ringleader.proxy;
 
 import io.ringleader.config.HostPort;
+import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.link.NodeDescription;
 import io.ringleader.loop.Clock;
 import io.ringleader.net.LogLimiter;
-import io.ringleader.node.Servers;
-import io.ringleader.node.link.NodeDescription;
 import io.ringleader.store.command.ByteWriter;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,14 +1,14 @@
 package io.ringleader.proxy;
 
 import io.ringleader.config.Schema;
+import io.ringleader.gateway.session.ClientSession;
+import io.ringleader.gateway.session.ClientStats;
+import io.ringleader.gateway.session.Departure;
+import io.ringleader.gateway.session.StopDetector;
 import io.ringleader.loop.Clock;
 import io.ringleader.memcached.InputPreview;
 import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
-import io.ringleader.node.session.ClientSession;
-import io.ringleader.node.session.ClientStats;
-import io.ringleader.node.session.Departure;
-import io.ringleader.node.session.StopDetector;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.Set;

@@ -2,8 +2,8 @@ package io.ringleader.proxy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ringleader.node.link.LinkCodec;
-import io.ringleader.node.session.NodeCommands;
+import io.ringleader.gateway.link.LinkCodec;
+import io.ringleader.gateway.session.NodeCommands;
 import java.util.Optional;
 import java.util.regex.Pattern;
 

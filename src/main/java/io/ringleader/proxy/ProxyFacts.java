@@ -1,7 +1,7 @@
 package io.ringleader.proxy;
 
-import io.ringleader.node.Durations;
-import io.ringleader.node.session.ClientStats;
+import io.ringleader.gateway.Durations;
+import io.ringleader.gateway.session.ClientStats;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

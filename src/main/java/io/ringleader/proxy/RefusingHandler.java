@@ -1,5 +1,7 @@
 package io.ringleader.proxy;
 
+import io.ringleader.gateway.session.ClientStats;
+import io.ringleader.gateway.session.NodeCommands;
 import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Protocol;
 import io.ringleader.memcached.ProtocolLimits;
@@ -11,8 +13,6 @@ import io.ringleader.memcached.TextProtocol;
 import io.ringleader.memcached.TextReplies;
 import io.ringleader.memcached.VersionWriter;
 import io.ringleader.net.Connection;
-import io.ringleader.node.session.ClientStats;
-import io.ringleader.node.session.NodeCommands;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import java.nio.ByteBuffer;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.RingRecord;
+import io.ringleader.gateway.Servers;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;

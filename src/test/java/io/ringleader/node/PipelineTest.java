@@ -2,7 +2,8 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.node.BatchResult.Status;
+import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.BatchResult.Status;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.store.command.Op;

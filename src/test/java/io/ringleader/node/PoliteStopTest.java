@@ -2,11 +2,11 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.gateway.session.ClientDrain;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.loop.Clock;
 import io.ringleader.net.CapturedLog;
-import io.ringleader.node.session.ClientDrain;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;

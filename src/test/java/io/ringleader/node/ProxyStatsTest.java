@@ -2,9 +2,9 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.gateway.session.NodeCommands;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
-import io.ringleader.node.session.NodeCommands;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

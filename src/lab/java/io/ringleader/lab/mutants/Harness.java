@@ -20,16 +20,16 @@ enum Harness {
     TRANSACTIONS("transactions beside their model", 300, Set.of("store"), test("store.TransactionsBesideModel")),
 
     /** The store loop alone: entries, reads, captures and snapshots to load, in any order. */
-    STORE_LOOP("store loop", 100, Set.of("node", "store"), test("node.apply.StoreHostSchedule")),
+    STORE_LOOP("store loop", 100, Set.of("gateway", "node", "store"), test("node.apply.StoreHostSchedule")),
 
     /** The raft loops of three nodes, which pause and then receive many messages at once, with slow logs. */
-    RAFT_LOOPS("raft loops", 200, Set.of("node", "raft"), test("node.replica.RaftLoopSchedule")),
+    RAFT_LOOPS("raft loops", 200, Set.of("gateway", "node", "raft"), test("node.replica.RaftLoopSchedule")),
 
     /** Whole nodes, on simulated networks, disks and clocks. */
     SIMULATION(
             "simulation",
             250,
-            Set.of("node", "raft", "storage", "store"),
+            Set.of("gateway", "node", "raft", "storage", "store"),
             seed -> Simulation.run(seed).failure().ifPresent(failure -> {
                 throw failure;
             }));

@@ -1,7 +1,7 @@
 package io.ringleader.lab.sim;
 
 import io.ringleader.config.RingRecord;
-import io.ringleader.node.Servers;
+import io.ringleader.gateway.Servers;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;

@@ -1,7 +1,7 @@
 package io.ringleader.lab.sim;
 
+import io.ringleader.gateway.Servers;
 import io.ringleader.lab.trace.TraceEvent;
-import io.ringleader.node.Servers;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.Message;
 import io.ringleader.raft.SnapshotPoint;

@@ -2,8 +2,8 @@ package io.ringleader.cli.admin;
 
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Subcommand;
+import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Reason;
-import io.ringleader.node.Servers;
 import io.ringleader.storage.disk.FileDisk;
 import io.ringleader.storage.wal.LogListing;
 import io.ringleader.storage.wal.LogListing.LogRecord;

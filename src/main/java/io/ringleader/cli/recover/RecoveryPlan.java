@@ -6,7 +6,7 @@ import io.ringleader.cli.recover.Survivor.Replica;
 import io.ringleader.cli.recover.Survivor.State;
 import io.ringleader.config.RingConfig;
 import io.ringleader.config.RingRecord;
-import io.ringleader.node.Servers;
+import io.ringleader.gateway.Servers;
 import io.ringleader.ring.Ring;
 import java.io.PrintWriter;
 import java.io.StringWriter;

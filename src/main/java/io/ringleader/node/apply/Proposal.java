@@ -1,6 +1,6 @@
 package io.ringleader.node.apply;
 
-import io.ringleader.node.BatchRequest;
+import io.ringleader.gateway.BatchRequest;
 import io.ringleader.store.command.CommandBatch;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.ringleader.node.apply;
 
-import io.ringleader.node.BatchResult;
+import io.ringleader.gateway.BatchResult;
 
 /** Sends results to the routers that have sent the requests. */
 public interface ResultSender {

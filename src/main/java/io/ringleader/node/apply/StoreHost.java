@@ -5,12 +5,12 @@ import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.loop.Ticker;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;

@@ -3,10 +3,10 @@ package io.ringleader.node.apply;
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.Served;

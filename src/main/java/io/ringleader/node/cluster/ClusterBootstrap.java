@@ -1,7 +1,7 @@
 package io.ringleader.node.cluster;
 
 import io.ringleader.config.RingRecord;
-import io.ringleader.node.Servers;
+import io.ringleader.gateway.Servers;
 import io.ringleader.raft.HardState;
 import java.util.Optional;
 import java.util.Set;

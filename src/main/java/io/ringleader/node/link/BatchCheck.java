@@ -1,10 +1,11 @@
 package io.ringleader.node.link;
 
 import io.ringleader.config.ProxyTicket;
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.link.NodeDescription;
+import io.ringleader.gateway.routing.Router;
+import io.ringleader.gateway.transaction.TransactionHolds;
 import io.ringleader.memcached.TransactionText;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.routing.Router;
-import io.ringleader.node.transaction.TransactionHolds;
 import io.ringleader.store.RunExecutor;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;

@@ -1,14 +1,14 @@
 package io.ringleader.node.link;
 
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.gateway.routing.Router;
+import io.ringleader.gateway.transaction.TransactionHolds;
 import io.ringleader.mark.Marks;
-import io.ringleader.node.BatchRequest;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
-import io.ringleader.node.routing.ResultHandler;
-import io.ringleader.node.routing.Router;
-import io.ringleader.node.transaction.TransactionHolds;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.ProxyState;
 import io.ringleader.store.command.ChannelIds;

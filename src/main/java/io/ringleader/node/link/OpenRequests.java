@@ -3,7 +3,8 @@ package io.ringleader.node.link;
 import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.budget.Budget;
-import io.ringleader.node.BatchRequest;
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.link.LinkFrames;
 import io.ringleader.store.command.ChannelIds;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

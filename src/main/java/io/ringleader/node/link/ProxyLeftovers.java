@@ -1,12 +1,12 @@
 package io.ringleader.node.link;
 
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.Clock;
-import io.ringleader.node.BatchRequest;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.RaftHost;
-import io.ringleader.node.routing.Router;
 import io.ringleader.store.ProxyState;
 import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.CommandBatch;

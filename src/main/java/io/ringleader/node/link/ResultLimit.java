@@ -1,8 +1,8 @@
 package io.ringleader.node.link;
 
+import io.ringleader.gateway.BatchRequest;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
-import io.ringleader.node.BatchRequest;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.command.CommandBatch;

@@ -1,7 +1,7 @@
 package io.ringleader.node.link;
 
+import io.ringleader.gateway.BatchRequest;
 import io.ringleader.loop.Clock;
-import io.ringleader.node.BatchRequest;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;

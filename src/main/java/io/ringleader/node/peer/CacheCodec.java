@@ -2,8 +2,8 @@ package io.ringleader.node.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringleader.gateway.Fields;
 import io.ringleader.net.peer.Feature;
-import io.ringleader.node.Fields;
 import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;

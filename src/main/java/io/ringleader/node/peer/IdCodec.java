@@ -1,6 +1,6 @@
 package io.ringleader.node.peer;
 
-import io.ringleader.node.Fields;
+import io.ringleader.gateway.Fields;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.ChannelIds;
 import java.nio.ByteBuffer;

@@ -3,6 +3,7 @@ package io.ringleader.node.peer;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.config.RecoveryOrder;
+import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
 import io.ringleader.net.peer.Feature;
@@ -10,7 +11,6 @@ import io.ringleader.net.peer.Peers;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
-import io.ringleader.node.routing.Router;
 import io.ringleader.raft.Raft;
 import io.ringleader.recovery.RecoveryId;
 import io.ringleader.storage.ClusterFile.Recovery;

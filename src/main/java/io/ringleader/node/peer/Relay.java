@@ -4,13 +4,13 @@ import static io.ringleader.invariant.Invariant.audit;
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.routing.Router;
 import io.ringleader.net.peer.Peers;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult;
-import io.ringleader.node.Servers;
 import io.ringleader.node.apply.ResultSender;
 import io.ringleader.node.replica.RaftHost;
-import io.ringleader.node.routing.Router;
 import io.ringleader.ring.Ring;
 import java.util.ArrayDeque;
 import java.util.HashMap;

@@ -4,11 +4,11 @@ import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.config.RingRecord;
+import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.net.peer.LogEnd;
-import io.ringleader.node.Servers;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;

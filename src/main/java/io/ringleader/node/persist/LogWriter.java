@@ -4,11 +4,11 @@ import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.isAudited;
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.gateway.Durations;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.loop.Ticker;
-import io.ringleader.node.Durations;
 import io.ringleader.raft.Deleted;
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.Entry;

@@ -5,11 +5,11 @@ import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.gateway.Durations;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
-import io.ringleader.node.Durations;
 import io.ringleader.node.apply.PartitionTimes;
 import io.ringleader.node.apply.Proposal;
 import io.ringleader.node.apply.StoreHost;

@@ -4,12 +4,12 @@ import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.loop.Ticker;
 import io.ringleader.mark.Marks;
-import io.ringleader.node.Servers;
 import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.node.apply.CacheMessage.Usage;
 import io.ringleader.node.apply.CacheMessage.Uses;

@@ -1,7 +1,7 @@
 package io.ringleader.node.replica;
 
+import static io.ringleader.gateway.Servers.nodeOf;
 import static io.ringleader.invariant.Invariant.audit;
-import static io.ringleader.node.Servers.nodeOf;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.node.replica.LeaderRule.Fitness;

@@ -1,7 +1,7 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Clock;
-import io.ringleader.node.Servers;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Message;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.ringleader.node.replica;
 import static io.ringleader.invariant.Invariant.audit;
 import static io.ringleader.invariant.Invariant.expect;
 
+import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
-import io.ringleader.node.Servers;
 import io.ringleader.node.replica.Health.Syncs;
 import io.ringleader.node.replica.LeaderPolicy.Action;
 import io.ringleader.node.replica.LeaderPolicy.Decision;

@@ -1,6 +1,6 @@
 package io.ringleader.node.replica;
 
-import io.ringleader.node.Servers;
+import io.ringleader.gateway.Servers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

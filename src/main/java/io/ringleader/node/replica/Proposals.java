@@ -3,8 +3,8 @@ package io.ringleader.node.replica;
 import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.gateway.BatchRequest;
 import io.ringleader.loop.Clock;
-import io.ringleader.node.BatchRequest;
 import io.ringleader.node.apply.PartitionTimes;
 import io.ringleader.node.apply.Proposal;
 import io.ringleader.node.apply.Proposal.ReadWork;

@@ -1,5 +1,6 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.node.apply.PartitionTimes;
@@ -7,7 +8,6 @@ import io.ringleader.node.apply.ResultSender;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.persist.LogWriter;
 import io.ringleader.node.persist.SnapshotKeeper;
-import io.ringleader.node.routing.Router;
 import io.ringleader.storage.trash.Trash;
 
 /**

@@ -1,7 +1,7 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Clock;
-import io.ringleader.node.Servers;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.Message;

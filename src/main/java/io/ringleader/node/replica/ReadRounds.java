@@ -1,7 +1,7 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.gateway.Servers;
 import io.ringleader.mark.Marks;
-import io.ringleader.node.Servers;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.replica.PartitionGroup.Waiting;
 import io.ringleader.raft.TermReport;

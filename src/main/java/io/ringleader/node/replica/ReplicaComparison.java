@@ -1,12 +1,12 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.Digester;
-import io.ringleader.node.routing.ResultHandler;
-import io.ringleader.node.routing.Router;
 import io.ringleader.store.SnapshotCapture;
 import io.ringleader.store.StoreSnapshot;
 import io.ringleader.store.command.CommandWriter;

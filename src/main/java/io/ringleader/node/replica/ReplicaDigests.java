@@ -1,6 +1,6 @@
 package io.ringleader.node.replica;
 
-import io.ringleader.node.Servers;
+import io.ringleader.gateway.Servers;
 import io.ringleader.store.command.StateDigest;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,9 +4,9 @@ import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Loop;
-import io.ringleader.node.BatchResult;
-import io.ringleader.node.Servers;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.persist.LogWriter;
 import io.ringleader.raft.Configuration;

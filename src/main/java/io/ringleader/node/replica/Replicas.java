@@ -3,7 +3,7 @@ package io.ringleader.node.replica;
 import static io.ringleader.invariant.Invariant.audit;
 import static io.ringleader.invariant.Invariant.expect;
 
-import io.ringleader.node.Servers;
+import io.ringleader.gateway.Servers;
 import io.ringleader.node.replica.MovePlanner.Learner;
 import io.ringleader.node.replica.MovePlanner.Voter;
 import io.ringleader.node.replica.MovePlanner.VoterChange;

@@ -1,9 +1,9 @@
 package io.ringleader.node.replica;
 
+import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.LoopRef;
-import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.ResultSender;
-import io.ringleader.node.routing.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,12 +2,12 @@ package io.ringleader.node.replica;
 
 import static io.ringleader.invariant.Invariant.expect;
 
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.BatchResult.Status;
+import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult;
-import io.ringleader.node.BatchResult.Status;
-import io.ringleader.node.Servers;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.apply.ResultSender;
 import io.ringleader.raft.Raft.Proposed;

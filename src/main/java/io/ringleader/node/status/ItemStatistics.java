@@ -1,9 +1,12 @@
 package io.ringleader.node.status;
 
+import io.ringleader.gateway.session.ClientStats;
+import io.ringleader.memcached.MemcachedNames;
+import io.ringleader.memcached.SlabStats;
+import io.ringleader.memcached.StatsLines;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
-import io.ringleader.node.session.ClientStats;
 import io.ringleader.store.CaptureItems;
 import io.ringleader.store.Item;
 import io.ringleader.store.StoreCounters;

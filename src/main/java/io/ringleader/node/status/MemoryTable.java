@@ -3,7 +3,7 @@ package io.ringleader.node.status;
 import io.ringleader.budget.Ledger;
 import io.ringleader.config.Limits;
 import io.ringleader.config.Schema;
-import io.ringleader.node.GatewayLimits;
+import io.ringleader.gateway.GatewayLimits;
 import io.ringleader.node.apply.StoreHost;
 import java.util.List;
 import java.util.stream.Stream;

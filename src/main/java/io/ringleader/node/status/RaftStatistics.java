@@ -1,6 +1,7 @@
 package io.ringleader.node.status;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.memcached.StatsLines;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.MemoryShares;

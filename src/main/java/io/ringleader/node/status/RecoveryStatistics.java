@@ -1,5 +1,6 @@
 package io.ringleader.node.status;
 
+import io.ringleader.memcached.StatsLines;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.net.peer.Feature;
 import io.ringleader.node.apply.StoreHost;

@@ -1,6 +1,6 @@
 package io.ringleader.node.status;
 
-import io.ringleader.node.Servers;
+import io.ringleader.gateway.Servers;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.raft.FollowerStatus;

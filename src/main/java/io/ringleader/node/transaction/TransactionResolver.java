@@ -3,11 +3,12 @@ package io.ringleader.node.transaction;
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.gateway.routing.ClusterListener;
+import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.gateway.routing.Router;
+import io.ringleader.gateway.transaction.Coordinator;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
-import io.ringleader.node.routing.ClusterListener;
-import io.ringleader.node.routing.ResultHandler;
-import io.ringleader.node.routing.Router;
 import io.ringleader.store.Ballot;
 import io.ringleader.store.Ballot.Outcome;
 import io.ringleader.store.Unsettled;

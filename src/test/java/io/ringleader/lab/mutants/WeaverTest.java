@@ -31,10 +31,10 @@ class WeaverTest {
     void allFaultsOfThePastCompileTogether() throws IOException {
         Weaver.weaveFaults(Mutant.faults(), ChangedClasses.CLASS_PATH, directory);
 
-        assertThat(directory.resolve("io/ringleader/node/routing/BatchFailures.class"))
+        assertThat(directory.resolve("io/ringleader/gateway/routing/BatchFailures.class"))
                 .content(StandardCharsets.ISO_8859_1)
                 .contains("old-commands-take-effect-after-a-stop");
-        assertThat(directory.resolve("io/ringleader/node/routing/PartitionQueue.class"))
+        assertThat(directory.resolve("io/ringleader/gateway/routing/PartitionQueue.class"))
                 .content(StandardCharsets.ISO_8859_1)
                 .contains("results-of-gat-fill-the-memory");
     }

@@ -2,11 +2,11 @@ package io.ringleader.net.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.gateway.Servers;
 import io.ringleader.lab.sim.VirtualProcess;
 import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Loop;
 import io.ringleader.net.CapturedLog;
-import io.ringleader.node.Servers;
 import io.ringleader.recovery.RecoveryId;
 import io.ringleader.storage.DataDirectory;
 import java.io.IOException;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.ItemHeap;
+import io.ringleader.gateway.BatchRequest;
 import io.ringleader.lab.sim.VirtualProcess;
 import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
-import io.ringleader.node.BatchRequest;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.apply.StoreHost.Committed;
 import io.ringleader.raft.Entry;

@@ -3,8 +3,8 @@ package io.ringleader.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.RingRecord;
+import io.ringleader.gateway.Servers;
 import io.ringleader.lab.sim.ClusterOptions;
-import io.ringleader.node.Servers;
 import io.ringleader.node.cluster.ClusterBootstrap.NewNode;
 import io.ringleader.raft.HardState;
 import java.util.ArrayDeque;

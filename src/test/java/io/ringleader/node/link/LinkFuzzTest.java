@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import io.ringleader.gateway.Fields;
+import io.ringleader.gateway.link.LinkCodec;
+import io.ringleader.gateway.link.LinkMessage;
 import io.ringleader.net.CapturedLog;
-import io.ringleader.node.Fields;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;

@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.ProxyTicket;
+import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.link.LinkMessage;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
-import io.ringleader.node.BatchResult;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.ChannelIds;

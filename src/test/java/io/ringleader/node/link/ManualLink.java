@@ -4,12 +4,16 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.ProxyTicket;
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.link.LinkCodec;
+import io.ringleader.gateway.link.LinkFrames;
+import io.ringleader.gateway.link.LinkMessage;
+import io.ringleader.gateway.link.NodeDescription;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.memcached.Replies;
 import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.ChannelIds;

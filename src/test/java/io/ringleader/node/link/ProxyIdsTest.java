@@ -2,6 +2,7 @@ package io.ringleader.node.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.gateway.link.LinkMessage;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;

@@ -4,9 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.link.LinkMessage;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
-import io.ringleader.node.BatchResult;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.ChannelIds;

@@ -3,12 +3,12 @@ package io.ringleader.node.peer;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.gateway.BatchCodec;
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.net.peer.AddressBook;
 import io.ringleader.net.peer.LogEnd;
-import io.ringleader.node.BatchCodec;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;

@@ -1,9 +1,9 @@
 package io.ringleader.node.peer;
 
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult;
 import io.ringleader.net.peer.AddressBook;
 import io.ringleader.net.peer.LogEnd;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;

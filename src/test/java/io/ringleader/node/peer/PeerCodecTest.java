@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.config.RingRecord;
+import io.ringleader.gateway.BatchCodec;
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.net.peer.AddressBook;
-import io.ringleader.node.BatchCodec;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;
 import io.ringleader.node.replica.Health;

@@ -3,8 +3,8 @@ package io.ringleader.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.budget.Budget;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult.Status;
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult.Status;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;

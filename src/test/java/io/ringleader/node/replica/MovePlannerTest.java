@@ -2,7 +2,7 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.node.Servers;
+import io.ringleader.gateway.Servers;
 import io.ringleader.node.replica.MovePlanner.Learner;
 import io.ringleader.node.replica.MovePlanner.Voter;
 import io.ringleader.node.replica.MovePlanner.VoterState;

@@ -2,9 +2,9 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult;
 import io.ringleader.lab.script.MessageText;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult;
 import io.ringleader.node.apply.PartitionTimes;
 import io.ringleader.node.apply.Proposal;
 import io.ringleader.node.apply.Proposal.ReadWork;

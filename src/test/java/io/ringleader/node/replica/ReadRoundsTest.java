@@ -2,8 +2,8 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult.Status;
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult.Status;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Message;

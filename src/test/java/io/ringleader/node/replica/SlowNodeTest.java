@@ -2,9 +2,9 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult.Status;
 import io.ringleader.net.CapturedLog;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.replica.Health.Syncs;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.HardState;

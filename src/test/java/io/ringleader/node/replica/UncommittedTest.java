@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult.Status;
 import io.ringleader.memcached.TextReplies;
-import io.ringleader.node.BatchRequest;
-import io.ringleader.node.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.apply.StoreHost;

@@ -2,6 +2,7 @@ package io.ringleader.lab.sim.check;
 
 import io.ringleader.config.Limits;
 import io.ringleader.config.Schema;
+import io.ringleader.gateway.session.NodeCommands;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
@@ -10,7 +11,6 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.fault.Trouble;
-import io.ringleader.node.session.NodeCommands;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;

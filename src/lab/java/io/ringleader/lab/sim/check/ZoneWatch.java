@@ -1,8 +1,8 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.config.RingRecord;
+import io.ringleader.gateway.Servers;
 import io.ringleader.lab.sim.SimCluster;
-import io.ringleader.node.Servers;
 import io.ringleader.raft.Configuration;
 import io.ringleader.ring.Ring;
 import java.util.List;

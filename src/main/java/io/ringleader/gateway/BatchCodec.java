@@ -1,0 +1,118 @@
+package io.ringleader.gateway;
+
+import io.ringleader.store.command.ByteWriter;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Encodes and decodes the messages between a router and a replica. They have the same bytes between two nodes as on the link of
+ * a proxy. docs/formats.md describes the layout.
+ */
+public final class BatchCodec {
+    public static final int REQUEST = 32;
+    /** A {@link BatchResult} without its indexes and its time. Only earlier releases send it. */
+    public static final int SHORT_RESULT = 33;
+
+    public static final int RELAYED_REQUEST = 34;
+    public static final int RESULT = 35;
+    public static final int RESULT_WITH_WRITERS = 36;
+
+    public static final int LEADS = 54;
+
+    private BatchCodec() {}
+
+    public static void write(ByteWriter out, BatchRequest request) {
+        out.putByte(REQUEST);
+        writeRequest(out, request);
+    }
+
+    public static void writeRelayed(ByteWriter out, int target, BatchRequest request) {
+        out.putByte(RELAYED_REQUEST);
+        out.putInt(target);
+        writeRequest(out, request);
+    }
+
+    private static void writeRequest(ByteWriter out, BatchRequest request) {
+        out.putInt(request.partition());
+        out.putLong(request.id());
+        out.putByte(request.write() ? 1 : 0);
+        out.putInt(request.commandCount());
+        Fields.writeBytes(out, request.bytes());
+    }
+
+    public static void write(ByteWriter out, BatchResult result) {
+        writeResult(out, RESULT, result);
+    }
+
+    public static void writeWithWriters(ByteWriter out, BatchResult result) {
+        writeResult(out, RESULT_WITH_WRITERS, result);
+        for (int i = 0; i < result.answered(); i++) {
+            out.putLong(result.changedBy(i));
+        }
+    }
+
+    private static void writeResult(ByteWriter out, int kind, BatchResult result) {
+        out.putByte(kind);
+        out.putLong(result.requestId());
+        out.putByte(result.status().ordinal());
+        out.putInt(result.leader());
+        out.putInt(result.answered());
+        Fields.writeBytes(out, result.results());
+        int changes = Math.min(result.changes().length, Math.max(1, result.answered()));
+        out.putLong(result.appliedIndex());
+        out.putLong(result.timeMillis());
+        out.putInt(changes);
+        for (int i = 0; i < changes; i++) {
+            out.putLong(result.changes()[i]);
+        }
+    }
+
+    public static void writeLeads(ByteWriter out, int partition) {
+        out.putByte(LEADS);
+        out.putInt(partition);
+    }
+
+    public static BatchRequest readRequest(int from, ByteBuffer in) {
+        int partition = in.getInt();
+        long id = in.getLong();
+        boolean write = in.get() == 1;
+        int count = in.getInt();
+        return new BatchRequest(from, id, partition, write, count, Fields.readBytes(in));
+    }
+
+    public static BatchResult readResult(ByteBuffer in) {
+        long id = in.getLong();
+        BatchResult.Status status = BatchResult.Status.ofCode(in.get());
+        int leader = in.getInt();
+        int answered = in.getInt();
+        return new BatchResult(id, status, leader, answered, Fields.readBytes(in));
+    }
+
+    public static BatchResult readLongResult(int from, ByteBuffer in) {
+        BatchResult result = readResult(in);
+        return result.at(in.getLong(), in.getLong(), readChanges(from, in, result.answered()));
+    }
+
+    public static BatchResult readWriters(BatchResult result, ByteBuffer in) {
+        if (result.answered() < 0 || result.answered() > in.remaining() / Long.BYTES) {
+            throw new BufferUnderflowException();
+        }
+        long[] writers = new long[result.answered()];
+        Arrays.setAll(writers, i -> in.getLong());
+        return result.withWriters(writers);
+    }
+
+    private static long[] readChanges(int from, ByteBuffer in, int answered) {
+        int count = in.getInt();
+        if (count < 1 || (count > 1 && count != answered) || count > in.remaining() / Long.BYTES) {
+            throw new IllegalArgumentException("An answer of node " + from + " to " + answered
+                    + " commands tells of changes of " + count + " keys, not of 1 or as many.");
+        }
+        long[] changes = new long[count];
+        for (int i = 0; i < count; i++) {
+            changes[i] = in.getLong();
+        }
+        return changes;
+    }
+}

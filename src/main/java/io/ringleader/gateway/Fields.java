@@ -1,0 +1,39 @@
+package io.ringleader.gateway;
+
+import io.ringleader.store.command.ByteWriter;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Encodes and decodes the fields of messages that begin with their length. */
+public final class Fields {
+    private Fields() {}
+
+    public static void writeBytes(ByteWriter out, byte[] bytes) {
+        out.putInt(bytes.length);
+        out.putBytes(bytes, 0, bytes.length);
+    }
+
+    public static List<Integer> readNodes(ByteBuffer in) {
+        List<Integer> nodes = new ArrayList<>();
+        for (int left = in.getInt(); left > 0; left--) {
+            nodes.add(in.getInt());
+        }
+        return nodes;
+    }
+
+    private static int readLength(ByteBuffer in) {
+        int length = in.getInt();
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        return length;
+    }
+
+    public static byte[] readBytes(ByteBuffer in) {
+        byte[] bytes = new byte[readLength(in)];
+        in.get(bytes);
+        return bytes;
+    }
+}

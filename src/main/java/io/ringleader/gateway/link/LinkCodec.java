@@ -1,0 +1,186 @@
+package io.ringleader.gateway.link;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.ringleader.config.HostPort;
+import io.ringleader.config.ProxyTicket;
+import io.ringleader.config.RingRecord;
+import io.ringleader.gateway.BatchCodec;
+import io.ringleader.gateway.Fields;
+import io.ringleader.gateway.link.NodeDescription.Origin;
+import io.ringleader.gateway.link.NodeDescription.Rules;
+import io.ringleader.gateway.link.NodeDescription.Sizes;
+import io.ringleader.recovery.RecoveryId;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.ChannelIds;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Encodes and decodes {@link LinkMessage}s. Batches and results have the same bytes as between nodes. docs/formats.md
+ * describes the layout. The readers throw {@link IllegalArgumentException} or {@link java.nio.BufferUnderflowException} for
+ * malformed bytes.
+ */
+public final class LinkCodec {
+    /** The number in the command {@code proxy}. It does not depend on the version of the peer protocol. */
+    public static final int VERSION = 1;
+
+    private static final int BORROW = 1;
+    private static final int IDENTIFY = 2;
+    private static final int DESCRIBED = 3;
+    private static final int USED_IDS = 4;
+    private static final int LENT = 5;
+    private static final int WELCOME = 6;
+    private static final int REVOKED = 7;
+
+    private LinkCodec() {}
+
+    public static void write(ByteWriter out, LinkMessage message) {
+        if (message instanceof LinkMessage.Ask ask) {
+            BatchCodec.writeRelayed(out, ask.target(), ask.request());
+        } else if (message instanceof LinkMessage.Answer answer
+                && answer.result().writers().length > 0) {
+            BatchCodec.writeWithWriters(out, answer.result());
+        } else if (message instanceof LinkMessage.Answer answer) {
+            BatchCodec.write(out, answer.result());
+        } else if (message instanceof LinkMessage.Leads leads) {
+            BatchCodec.writeLeads(out, leads.partition());
+        } else if (message instanceof LinkMessage.Borrow borrow) {
+            write(out, BORROW, borrow.usedElsewhere().toByteArray());
+        } else if (message instanceof LinkMessage.UsedIds used) {
+            write(out, USED_IDS, used.ids().toByteArray());
+        } else if (message instanceof LinkMessage.Revoked revoked) {
+            write(out, REVOKED, revoked.reason().getBytes(US_ASCII));
+        } else if (message instanceof LinkMessage.Identify identify) {
+            write(out, IDENTIFY, identify.ticket());
+        } else if (message instanceof LinkMessage.Lent lent) {
+            write(out, LENT, lent.ticket());
+        } else if (message instanceof LinkMessage.Welcome welcome) {
+            write(out, WELCOME, welcome.ticket());
+        } else {
+            writeDescription(out, ((LinkMessage.Described) message).node());
+        }
+    }
+
+    private static void write(ByteWriter out, int kind, byte[] bytes) {
+        out.putByte(kind);
+        Fields.writeBytes(out, bytes);
+    }
+
+    private static void write(ByteWriter out, int kind, ProxyTicket ticket) {
+        out.putByte(kind);
+        out.putInt(ticket.id());
+        out.putLong(ticket.incarnation());
+        ticket.proofs().forEach(proof -> out.putBytes(HexFormat.of().parseHex(proof), 0, ProxyTicket.PROOF_BYTES));
+    }
+
+    /** Reads a message of the proxy with this id. No error repeats the bytes, because the node logs the error. */
+    public static LinkMessage readOfProxy(int proxy, ByteBuffer in) {
+        int kind = in.get();
+        return switch (kind) {
+            case BatchCodec.RELAYED_REQUEST -> new LinkMessage.Ask(in.getInt(), BatchCodec.readRequest(proxy, in));
+            case BORROW ->
+                new LinkMessage.Borrow(BitSet.valueOf(Fields.readBytes(in)).get(0, ChannelIds.PROXIES));
+            case IDENTIFY -> new LinkMessage.Identify(readTicket(in));
+            default -> throw new IllegalArgumentException("No message of a proxy has the kind " + kind + ".");
+        };
+    }
+
+    public static LinkMessage readOfNode(int node, ByteBuffer in) {
+        int kind = in.get();
+        return switch (kind) {
+            case BatchCodec.RESULT -> new LinkMessage.Answer(BatchCodec.readLongResult(node, in));
+            case BatchCodec.RESULT_WITH_WRITERS ->
+                new LinkMessage.Answer(BatchCodec.readWriters(BatchCodec.readLongResult(node, in), in));
+            case BatchCodec.LEADS -> new LinkMessage.Leads(in.getInt());
+            case DESCRIBED -> new LinkMessage.Described(readDescription(in));
+            case USED_IDS -> new LinkMessage.UsedIds(BitSet.valueOf(Fields.readBytes(in)));
+            case LENT -> new LinkMessage.Lent(readTicket(in));
+            case WELCOME -> new LinkMessage.Welcome(readTicket(in));
+            case REVOKED -> new LinkMessage.Revoked(new String(Fields.readBytes(in), US_ASCII));
+            default -> throw new IllegalArgumentException("No message of a node has the kind " + kind + ".");
+        };
+    }
+
+    private static ProxyTicket readTicket(ByteBuffer in) {
+        int id = in.getInt();
+        long incarnation = in.getLong();
+        List<String> proofs = new ArrayList<>();
+        while (in.hasRemaining() && proofs.size() < ProxyTicket.PROOFS_MAX) {
+            byte[] proof = new byte[ProxyTicket.PROOF_BYTES];
+            in.get(proof);
+            proofs.add(HexFormat.of().formatHex(proof));
+        }
+        return new ProxyTicket(id, incarnation, proofs);
+    }
+
+    private static void writeDescription(ByteWriter out, NodeDescription node) {
+        out.putByte(DESCRIBED);
+        out.putInt(node.id());
+        out.putLong(node.origin().clusterId());
+        out.putLong(node.origin().recovery().term());
+        out.putLong(node.origin().recovery().tiebreaker());
+        out.putByte(node.origin().isCopy() ? 1 : 0);
+        Fields.writeBytes(out, node.ring().encode());
+        out.putInt(node.addresses().size());
+        node.addresses().forEach((id, address) -> {
+            out.putInt(id);
+            Fields.writeBytes(out, address.toString().getBytes(US_ASCII));
+        });
+        out.putInt(node.outsiders().size());
+        node.outsiders().forEach(out::putInt);
+        Rules rules = node.rules();
+        out.putLong(rules.version());
+        Stream.of(
+                        rules.isOfLeader(),
+                        rules.refusedSetRemoves(),
+                        rules.refusesFlushAll(),
+                        rules.flushesOnlyCaches(),
+                        rules.hasPlainVersion())
+                .forEach(flag -> out.putByte(flag ? 1 : 0));
+        Fields.writeBytes(out, rules.cached().encode());
+        Sizes sizes = node.sizes();
+        IntStream.of(
+                        sizes.itemMaxBytes(),
+                        sizes.batchMaxBytes(),
+                        sizes.acceptedMaxBytes(),
+                        sizes.resultMaxBytes(),
+                        sizes.commandTimeoutMillis(),
+                        sizes.electionMaxMillis())
+                .forEach(out::putInt);
+    }
+
+    private static NodeDescription readDescription(ByteBuffer in) {
+        int id = in.getInt();
+        Origin origin = new Origin(in.getLong(), new RecoveryId(in.getLong(), in.getLong()), in.get() == 1);
+        RingRecord ring = RingRecord.decode(Fields.readBytes(in));
+        Map<Integer, HostPort> addresses = new TreeMap<>();
+        for (int left = in.getInt(); left > 0; left--) {
+            addresses.put(in.getInt(), HostPort.of(new String(Fields.readBytes(in), US_ASCII)));
+        }
+        List<Integer> outsiders = Fields.readNodes(in);
+        Rules rules = new Rules(
+                in.getLong(),
+                in.get() == 1,
+                in.get() == 1,
+                in.get() == 1,
+                in.get() == 1,
+                in.get() == 1,
+                readPrefixes(in));
+        Sizes sizes = new Sizes(in.getInt(), in.getInt(), in.getInt(), in.getInt(), in.getInt(), in.getInt());
+        return new NodeDescription(id, origin, ring, addresses, outsiders, rules, sizes);
+    }
+
+    private static CachePrefixes readPrefixes(ByteBuffer in) {
+        byte[] bytes = Fields.readBytes(in);
+        return CachePrefixes.decode(bytes, 0, bytes.length);
+    }
+}

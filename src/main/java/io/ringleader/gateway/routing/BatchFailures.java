@@ -1,0 +1,59 @@
+package io.ringleader.gateway.routing;
+
+import static io.ringleader.invariant.Invariant.require;
+
+import io.ringleader.loop.Clock;
+import io.ringleader.store.command.CommandReader;
+import java.util.List;
+
+/** Gives errors to the handlers of commands that have timed out, that were refused, or that their clients have given up. */
+final class BatchFailures {
+    private final Routes routes;
+    private final Clock clock;
+    private final CommandReader cursor;
+
+    BatchFailures(Routes routes, Clock clock, CommandReader cursor) {
+        this.routes = routes;
+        this.clock = clock;
+        this.cursor = cursor;
+    }
+
+    /**
+     * Fails and removes the writes of clients that have given up. If the batch is too old, for example because the process
+     * was stopped, fails all its writes. Called before the batch gets a number.
+     */
+    void dropUnwantedWrites(Batch batch) {
+        if (batch.queue.write && clock.monotonicNanos() - batch.deadlineNanos >= 0) {
+            failAll(batch, "this node could not send the command in time");
+        } else if (batch.hasGivenUpWrite()) {
+            batch.failGivenUp(cursor);
+        }
+    }
+
+    /** Fails the batches that have waited too long behind earlier batches. */
+    void expireWaiting(PartitionQueue queue, long nowNanos, String reason) {
+        if (nowNanos >= queue.gatheringDeadlineNanos()) {
+            queue.endBatch();
+        }
+        for (Batch batch : queue.late(nowNanos)) {
+            require(!queue.write || batch.attempts == 0, "a waiting batch of writes was never sent");
+            queue.sealed.remove(batch);
+            failAll(batch, "earlier commands for it are still waiting (" + reason + ")");
+        }
+    }
+
+    void failInFlight(Batch batch, String reason) {
+        if (batch.awaitsResult()) {
+            batch.onOutcomeUnknown();
+        }
+        batch.queue.onFailed(batch);
+        failAll(batch, reason);
+    }
+
+    private void failAll(Batch batch, String reason) {
+        List<Integer> replicas = routes.ring().replicas(batch.partition());
+        batch.failAll(
+                batch.queue.write,
+                "partition " + batch.partition() + " (replicas on nodes " + replicas + ") cannot be served, " + reason);
+    }
+}

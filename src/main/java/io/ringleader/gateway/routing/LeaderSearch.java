@@ -1,0 +1,263 @@
+package io.ringleader.gateway.routing;
+
+import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.Servers;
+import io.ringleader.loop.Clock;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * Knows the leader of each partition, and chooses the node that gets the next copy of a batch. This class sends nothing.
+ * It returns a target if the router should send the batch at once. Otherwise it notes a target and a backoff in the
+ * batch, and the router's timer sends the batch later. {@link Routes} knows how to reach the target.
+ */
+public final class LeaderSearch {
+    private static final OptionalInt NOT_NOW = OptionalInt.empty();
+    /** A follower that serves nothing takes at most about 5 % of the time of a proxy's client. */
+    private static final int AVOIDED_PER_LOST = 20;
+
+    private final int self;
+    private final Routes routes;
+    private final PartitionQueues queues;
+    private final Clock clock;
+    private final RouterSettings settings;
+    private final List<ClusterListener> listeners = new ArrayList<>();
+
+    /** By partition: the leader, as far as this node knows; {@code Servers.NO_NODE} if this node knows no leader. */
+    private final int[] leaders;
+    /** The partitions that this node leads. Late messages of other nodes may change {@link #leaders}, but not this. */
+    private final BitSet led = new BitSet();
+
+    LeaderSearch(int self, Routes routes, PartitionQueues queues, Clock clock, RouterSettings settings) {
+        this.self = self;
+        this.routes = routes;
+        this.queues = queues;
+        this.clock = clock;
+        this.settings = settings;
+        leaders = new int[routes.ring().partitions()];
+    }
+
+    // ---- who leads
+
+    /** Adds a listener. Called before the loops run. */
+    public void inform(ClusterListener listener) {
+        listeners.add(listener);
+    }
+
+    /** Whether this node leads the partition, as far as it knows. */
+    public boolean isLeading(int partition) {
+        return led.get(partition);
+    }
+
+    void setLeading(int partition, boolean isLeading) {
+        led.set(partition, isLeading);
+    }
+
+    /** Notes the leader that a node has named. The message may be late, and another node may lead now. */
+    void setLeader(int partition, int leader) {
+        listeners.forEach(listener -> listener.onLeader(partition, leader));
+        if (leader == Servers.NO_NODE && leaders[partition] != Servers.NO_NODE) {
+            routes.onLeaderForgotten(partition, leaders[partition]);
+        }
+        leaders[partition] = leader;
+    }
+
+    /** Called when the last target has served the batch. Later batches take the same way. */
+    void onServed(Batch batch) {
+        if (!batch.atNearReplica) {
+            leaders[batch.partition()] = batch.target;
+        }
+        if (batch.via != Servers.NO_NODE) {
+            routes.foundDetour(batch.target, batch.via);
+        }
+    }
+
+    // ---- where a batch goes
+
+    /** Writes go to the leader. Reads go to a nearer replica if there is one. */
+    int firstTarget(Batch batch) {
+        int near = routes.nearReplica(batch, leaders[batch.partition()]);
+        batch.setAtNearReplica(near != Servers.NO_NODE, routes.hasZoneOfProxy());
+        return batch.atNearReplica ? near : leaderOrCandidate(batch);
+    }
+
+    /** Prefers the known leader. After a change of the ring, a search among the ring's nodes could take seconds. */
+    private int leaderOrCandidate(Batch batch) {
+        int leader = leaders[batch.partition()];
+        return leader != Servers.NO_NODE && routes.checkReach(batch, leader) ? leader : routes.nextCandidate(batch);
+    }
+
+    /** Returns the target that was chosen before the backoff, unless it has become unreachable. */
+    int targetAfterBackoff(Batch batch) {
+        return routes.checkReach(batch, batch.target) ? batch.target : routes.nextCandidate(batch);
+    }
+
+    /** Gives up the attempt that got no result in time, and chooses another node. */
+    OptionalInt targetAfterTimeout(Batch batch) {
+        batch.giveUpAttempt("node " + batch.target + " does not answer");
+        if (batch.atNearReplica) {
+            avoidNearReplica(batch);
+            return leaveNearReplica(batch, leaders[batch.partition()]);
+        }
+        routes.missed(batch);
+        return OptionalInt.of(routes.nextCandidate(batch));
+    }
+
+    /** Gives up the attempt at the old leader. Changes nothing if the batch needs no new leader, or cannot reach it. */
+    OptionalInt targetAfterElection(Batch batch, int leader) {
+        boolean isAtRightNode = batch.atNearReplica || (batch.awaitsResult() && batch.target == leader);
+        if (isAtRightNode || !routes.checkReach(batch, leader)) {
+            return NOT_NOW;
+        }
+        if (batch.awaitsResult()) {
+            batch.giveUpAttempt("node " + batch.target + " leads no more");
+        }
+        return OptionalInt.of(leader);
+    }
+
+    /** Called after NOT_LEADER or LOST, and after each refusal in a proxy's zone. The result may name the leader. */
+    OptionalInt targetAfterRefusal(Batch batch, BatchResult result) {
+        if (batch.atNearReplica) {
+            return onRefusalOfNearReplica(batch, result);
+        }
+        if (result.status() == BatchResult.Status.LOST) {
+            batch.onOutcomeUnknown();
+        }
+        batch.onError("node " + batch.target + " does not lead");
+        int named = result.leader();
+        if (named != Servers.NO_NODE && !routes.checkReach(batch, named)) {
+            return relayTo(batch, named);
+        } else if (named != Servers.NO_NODE && named != batch.target) {
+            return redirectTo(batch, named);
+        }
+        tryAnotherLater(batch);
+        return NOT_NOW;
+    }
+
+    private OptionalInt redirectTo(Batch batch, int leader) {
+        leaders[batch.partition()] = leader;
+        batch.redirectTo(leader);
+        if (batch.attempts == 1) {
+            return OptionalInt.of(leader);
+        }
+        // Suppose two nodes name each other as the leader: without a pause, the batch would go back and forth.
+        batch.backOffBriefly(clock.monotonicNanos());
+        return NOT_NOW;
+    }
+
+    /**
+     * Called when this node cannot reach the leader. The node that has named the leader may reach it, so that node should
+     * pass the batch on. If that node was itself reached through a relay, the relay searches for a way.
+     */
+    private OptionalInt relayTo(Batch batch, int leader) {
+        if (batch.target == self || batch.target == leader || batch.followsHint) {
+            tryAnotherLater(batch);
+            return NOT_NOW;
+        }
+        batch.followHintVia(batch.firstHop());
+        return OptionalInt.of(leader);
+    }
+
+    void onUnreachable(Batch batch) {
+        batch.onError("node " + batch.target + " is unreachable");
+        routes.missed(batch);
+        tryAnotherLater(batch);
+    }
+
+    private void tryAnotherLater(Batch batch) {
+        if (leaders[batch.partition()] == batch.target) {
+            leaders[batch.partition()] = Servers.NO_NODE;
+        }
+        batch.turnTo(leaderOrCandidate(batch));
+        batch.backOff(clock.monotonicNanos());
+    }
+
+    // ---- reads that a near replica has not served
+
+    private OptionalInt onRefusalOfNearReplica(Batch batch, BatchResult result) {
+        batch.onError("the replica of node " + batch.target + " cannot serve reads now");
+        boolean namesLeader = result.leader() != Servers.NO_NODE;
+        // If only an item is due to expire, the replica can still serve other reads.
+        boolean isItemDue = result.status() == BatchResult.Status.LOST && namesLeader;
+        if (!isItemDue) {
+            avoidNearReplica(batch);
+        }
+        // Suppose the near replica is new and still empty: it names no leader, although this router may know one.
+        return leaveNearReplica(batch, namesLeader ? result.leader() : leaders[batch.partition()]);
+    }
+
+    /**
+     * A proxy also avoids the whole node, for a multiple of the time that the batch has lost there. Suppose the node lags:
+     * otherwise a client that reads all partitions in turn would lose this time with each read.
+     */
+    private void avoidNearReplica(Batch batch) {
+        long nowNanos = clock.monotonicNanos();
+        batch.queue.avoidNearReplica(nowNanos + settings.attemptNanos());
+        if (batch.isInZone()) {
+            long lostNanos = Math.min(batch.attemptAgeNanos(nowNanos), settings.zoneAttemptNanos());
+            routes.avoidInZone(batch.target, nowNanos + AVOIDED_PER_LOST * lostNanos);
+        }
+    }
+
+    private OptionalInt leaveNearReplica(Batch batch, int leader) {
+        batch.leaveNearReplica();
+        if (leader != Servers.NO_NODE && routes.checkReach(batch, leader)) {
+            leaders[batch.partition()] = leader;
+            return OptionalInt.of(leader);
+        }
+        tryAnotherLater(batch);
+        return NOT_NOW;
+    }
+
+    // ---- connections to other nodes
+
+    /** Called when this node has connected to another node, whose process has this incarnation. */
+    public void onPeerUp(int node, long incarnation) {
+        listeners.forEach(listener -> listener.onPeerUp(node, incarnation));
+    }
+
+    /** Called when the connection to another node was lost. Requests and results may have been lost with it. */
+    public void onPeerDown(int node) {
+        giveUpOn(node, "the connection to node " + node + " was lost");
+    }
+
+    /**
+     * Called when another node can be reached again, or has fallen silent. The router does not wait for the results of
+     * a silent node: if that node was a leader, another node may soon be elected.
+     */
+    public void onReach(int node, boolean reached) {
+        if (!reached) {
+            giveUpOn(node, "node " + node + " is silent");
+            return;
+        }
+        routes.reached(node);
+        for (PartitionQueue queue : queues) {
+            for (Batch batch : queue.inFlight) {
+                batch.reached(node);
+                // Suppose the node got the request, but had no connection back: it has dropped the result.
+                if (batch.awaitsResultFrom(node)) {
+                    batch.giveUpAttempt("node " + node + " could not answer");
+                    batch.backOff(clock.monotonicNanos());
+                }
+            }
+        }
+    }
+
+    private void giveUpOn(int node, String error) {
+        routes.lost(node);
+        for (PartitionQueue queue : queues) {
+            if (leaders[queue.partition] == node && routes.via(node) == Servers.NO_NODE) {
+                leaders[queue.partition] = Servers.NO_NODE;
+            }
+            for (Batch batch : queue.inFlight) {
+                if (batch.awaitsResultFrom(node)) {
+                    batch.giveUpAttempt(error);
+                    routes.missed(batch);
+                    tryAnotherLater(batch);
+                }
+            }
+        }
+    }
+}

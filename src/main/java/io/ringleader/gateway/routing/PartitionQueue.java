@@ -1,0 +1,423 @@
+package io.ringleader.gateway.routing;
+
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.isAudited;
+import static io.ringleader.invariant.Invariant.require;
+
+import io.ringleader.loop.Clock;
+import io.ringleader.mark.Marks;
+import io.ringleader.store.DuplicateTable;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.ChannelIds;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.Encodable;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Gathers the commands of one kind that this node sends to one partition. The kinds are plain writes, reads, and
+ * entries of transactions. Without load, a command is sent at once. While batches are in flight, new commands gather
+ * in the next batch, which is sent when it {@linkplain #mayJoin may join them}.
+ *
+ * <p>The replica of this node may <em>defer</em> single reads, for example the read of an item that is due to expire.
+ * These reads continue in a queue of their own, so the reads of other clients do not wait for them.
+ */
+final class PartitionQueue {
+    /**
+     * The result of a write has at most this size, apart from its key and value. For example, the result of
+     * {@code ma n} has 39 bytes.
+     */
+    private static final int RESULT_BYTES = 40;
+    /**
+     * A batch has at most this many commands, because the store thread executes all of them before it does anything
+     * else. Suppose a client sends 100,000 prepends of a few bytes for one item of 1 MiB. They would fit into one batch
+     * of 1 MiB. But each of them moves the whole value, so this batch would stop the store thread for seconds.
+     */
+    private static final int MAX_COMMANDS = 1_024;
+
+    /** A batch joins the batches in flight only if it has at least 1 / JOINING_SHARE of their commands. */
+    private static final int JOINING_SHARE = 4;
+
+    /** A batch with more commands is sent alone, because a busy queue gains more from large batches. */
+    private static final int JOINING_MAX_COMMANDS = 64;
+
+    final int partition;
+    final boolean write;
+    /**
+     * Whether this queue is for entries of transactions, such as PREPARE and COMMIT. These entries have a queue of
+     * their own, so they never wait behind plain commands. Suppose a plain command waits for a locked key: the COMMIT
+     * that unlocks the key must not wait behind this command.
+     */
+    final boolean ofTransactions;
+    /**
+     * Whether this queue may have a batch to send. The router checks this when the tasks that are running now have
+     * ended.
+     */
+    private boolean dirty;
+
+    /**
+     * The number of the last batch of writes. The state machine recognises a repeated batch by its number (thesis
+     * §6.3).
+     */
+    long sequence;
+
+    /**
+     * Until this time, reads are not sent to the {@linkplain Routes#nearReplica near replica}, because that replica
+     * could not serve an earlier read.
+     */
+    long avoidNearReplicaUntilNanos = Long.MIN_VALUE;
+
+    /** Only in the usual queue of reads: the queue for the reads that were deferred. Otherwise null. */
+    final PartitionQueue deferred;
+
+    /** In the order in which they were first sent. */
+    final List<Batch> inFlight = new ArrayList<>(2);
+
+    /** Whether a batch of writes has failed with an unknown outcome, and no later batch has fenced it off. */
+    private boolean needsFence;
+    /** The lowest number that fences off all batches that have failed with an unknown outcome. */
+    private long fencingSequence;
+    /**
+     * Batches that get no more commands and wait for the batches in flight, in the order in which they will
+     * be sent.
+     */
+    final ArrayDeque<Batch> sealed = new ArrayDeque<>();
+
+    private final ByteWriter commands;
+    private Batch gathering = new Batch(this);
+    private long resultMaxBytes;
+
+    PartitionQueue(int partition, boolean write, boolean ofTransactions, int keptBytes, PartitionQueue deferred) {
+        commands = ByteWriter.keeping(keptBytes);
+        this.partition = partition;
+        this.write = write;
+        this.ofTransactions = ofTransactions;
+        this.deferred = deferred;
+        beginBatch();
+    }
+
+    /** Returns false if this queue was {@link #dirty} already. */
+    boolean markDirty() {
+        boolean wasClean = !dirty;
+        dirty = true;
+        return wasClean;
+    }
+
+    void markClean() {
+        dirty = false;
+    }
+
+    void avoidNearReplica(long untilNanos) {
+        avoidNearReplicaUntilNanos = untilNanos;
+    }
+
+    /** Completes the header of a batch of writes. The batch gets the next number of this queue. */
+    void number(Batch batch, int node, long incarnation, long wallMillis) {
+        int channelId = ChannelIds.number(node, ofTransactions, batch.channel);
+        sequence++;
+        batch.onNumbered(sequence);
+        long used = batch.keptIncarnation == 0 ? incarnation : batch.keptIncarnation;
+        CommandBatch.identify(batch.bytes, channelId, used, sequence, batch.commandCount());
+        CommandBatch.wallClock(batch.bytes, wallMillis);
+    }
+
+    /**
+     * Called before this process gives up the incarnation for a higher one. Entries of transactions that are waiting
+     * keep the old incarnation, so a partition refuses them if it has served another process of this node since.
+     *
+     * <p>Suppose this process stood still, and other nodes aborted its transaction. A participant forgets this abort
+     * when it gets a transaction of a higher incarnation. If the participant then accepted the old PREPARE, it would be
+     * the only participant that commits.
+     */
+    void keepIncarnation(long old) {
+        if (ofTransactions) {
+            unanswered().forEach(batch -> batch.keepIncarnation(old));
+        }
+    }
+
+    private Stream<Batch> unanswered() {
+        return Stream.concat(inFlight.stream(), waiting());
+    }
+
+    /** Returns the batches that have commands and are not in flight. */
+    private Stream<Batch> waiting() {
+        return Stream.concat(sealed.stream(), Stream.of(gathering).filter(batch -> isGathering()));
+    }
+
+    /**
+     * Removes and returns the next batch if it may be sent now; otherwise returns null.
+     *
+     * @param joiningMaxBytes the largest batch that may join others; 0 if no batch may
+     */
+    Batch takeNext(long joiningMaxBytes) {
+        Batch next = sealed.isEmpty() ? gathering : sealed.peek();
+        if ((next == gathering && !isGathering()) || !(inFlight.isEmpty() || mayJoin(next, joiningMaxBytes))) {
+            return null;
+        }
+        if (needsFence) {
+            sequence += DuplicateTable.FENCE;
+            needsFence = false;
+        }
+        next.chooseChannel(inFlight);
+        return next == gathering ? seal() : sealed.poll();
+    }
+
+    /**
+     * Returns whether the batch may be sent while other batches are in flight. Then its commands need not wait for the
+     * round trips of other clients. All of this must hold:
+     *
+     * <ul>
+     * <li>The batch is small, because each channel keeps the results of its last batch in the replicas.
+     * <li>The batch is not much smaller than the batches in flight together. Suppose 30 clients use one key: otherwise
+     *     the first commands would take all channels, and the remaining commands would wait for a whole round trip.
+     * <li>No batch in flight was repeated or relayed. Otherwise more batches would only have to be repeated.
+     * <li>No command must wait for a command in flight, because batches may overtake each other.
+     * </ul>
+     */
+    private boolean mayJoin(Batch next, long maxBytes) {
+        boolean isSmall = next.mostBytes < maxBytes && next.commandCount() <= JOINING_MAX_COMMANDS;
+        if (!isSmall || needsFence || inFlight.size() == ChannelIds.CHANNELS) {
+            return false;
+        }
+        int commandsInFlight = 0;
+        for (Batch batch : inFlight) {
+            commandsInFlight += batch.commandCount();
+        }
+        if (JOINING_SHARE * next.commandCount() < commandsInFlight) {
+            return false;
+        }
+        for (Batch batch : inFlight) {
+            if (!batch.isInFirstDirectAttempt() || !next.isIndependentOf(batch)) {
+                return false;
+            }
+        }
+        Marks.reached("a batch joins other batches in flight");
+        return true;
+    }
+
+    /**
+     * Called when a batch has failed. If it may still arrive, the next batch fences it off. Suppose a set times out, and
+     * the client then sets another value: the first set must not take effect after the second set.
+     */
+    void onFailed(Batch batch) {
+        needsFence |= write && batch.uncertain;
+        if (write && batch.uncertain) {
+            fencingSequence = Math.max(fencingSequence, batch.sequence + DuplicateTable.FENCE);
+        }
+    }
+
+    void addInFlight(Batch next) {
+        require(next.sequence >= fencingSequence, "a new batch fences off all batches with an unknown outcome");
+        require(next.channel < ChannelIds.CHANNELS, "at most one batch for each channel is in flight");
+        expect(next.commandCount() <= MAX_COMMANDS, "a batch has a limited number of commands");
+        if (isAudited()) {
+            auditOrder(next);
+        }
+        inFlight.add(next);
+    }
+
+    private void auditOrder(Batch next) {
+        for (Batch batch : inFlight) {
+            require(batch.channel != next.channel, "each batch in flight has its own channel");
+            require(!hasClientOf(next.waitingHandlers(), Stream.of(batch)), "no batch can overtake its own client");
+        }
+        require(!passesDeferred(next), "no read passes a deferred read of its client");
+    }
+
+    private boolean passesDeferred(Batch next) {
+        return deferred != null && deferred.unanswered().anyMatch(each -> !next.isIndependentOf(each));
+    }
+
+    /** Returns whether commands wait, although no event will send them. Usual reads may wait for deferred reads. */
+    boolean isForgotten() {
+        return !dirty && deferred == null && inFlight.isEmpty() && (isGathering() || !sealed.isEmpty());
+    }
+
+    /** Returns whether a command for this key is in flight, or in the batch that is being filled. */
+    boolean hasKey(long keyHash) {
+        for (Batch batch : inFlight) {
+            if (batch.hasKey(keyHash)) {
+                return true;
+            }
+        }
+        return gathering.hasKey(keyHash);
+    }
+
+    private void beginBatch() {
+        commands.clear();
+        if (write) {
+            CommandBatch.begin(commands);
+        }
+        resultMaxBytes = 0;
+    }
+
+    /** Adds a command, see {@link Router#ask}. Begins a new batch if the command does not fit. */
+    void ask(
+            Encodable command,
+            long commandBytes,
+            long resultBytes,
+            ResultHandler handler,
+            long slot,
+            long sinceNanos,
+            RouterSettings settings) {
+        if (isGathering() && !hasRoomFor(commandBytes, resultBytes, settings)) {
+            sealed.add(seal());
+        }
+        add(command, resultBytes, handler, slot, sinceNanos, sinceNanos + settings.commandTimeoutNanos());
+    }
+
+    void add(Encodable command, long resultBytes, ResultHandler handler, long slot, long nowNanos, long deadlineNanos) {
+        int before = commands.length();
+        command.encode(commands);
+        gathering.add(handler, slot, nowNanos, deadlineNanos, command.keyHash());
+        resultMaxBytes += mostResultBytes(commands.length() - before, resultBytes);
+        gathering.onGrown(commands.length(), resultMaxBytes);
+    }
+
+    /**
+     * Returns the largest size that the result of a command can have. The result may repeat the key, which is a part of
+     * the command. Returns 0 for a read, because a partition answers only as many reads as fit into one frame.
+     */
+    private long mostResultBytes(long commandBytes, long resultBytes) {
+        return write ? RESULT_BYTES + commandBytes + resultBytes : 0;
+    }
+
+    /**
+     * Returns whether another command fits into the batch that is being filled. For the sizes, see {@link Router#ask}.
+     */
+    boolean hasRoomFor(long commandBytes, long resultBytes, RouterSettings settings) {
+        return gathering.commandCount() < Marks.size("commands of a batch", 4, MAX_COMMANDS)
+                && commands.length() + commandBytes <= settings.batchMaxBytes()
+                && resultMaxBytes + mostResultBytes(commandBytes, resultBytes) <= settings.resultMaxBytes();
+    }
+
+    boolean isGathering() {
+        return gathering.commandCount() > 0;
+    }
+
+    long gatheringDeadlineNanos() {
+        return gathering.deadlineNanos;
+    }
+
+    /** Returns the waiting batches that have timed out. */
+    List<Batch> late(long nowNanos) {
+        return sealed.isEmpty()
+                ? List.of()
+                : sealed.stream().filter(each -> nowNanos >= each.deadlineNanos).toList();
+    }
+
+    /** Returns why the waiting batches are not sent. Their clients read this text after a timeout. */
+    String reasonForWaiting() {
+        return inFlight.isEmpty() ? "some reads were deferred" : inFlight.get(0).lastError;
+    }
+
+    /** Called after a command was added. */
+    void noteTime(Clock clock) {
+        if (gathering.commandCount() == 1) {
+            gathering.onQueued(clock.monotonicNanos());
+        }
+    }
+
+    /** Returns whether a batch was queued before the given time, and was never sent. */
+    boolean hasWaitedSince(long nanos) {
+        for (Batch batch : sealed) {
+            if (batch.attempts == 0 && !batch.replacesResults) {
+                return batch.queuedNanos < nanos;
+            }
+        }
+        return isGathering() && gathering.queuedNanos < nanos;
+    }
+
+    /**
+     * Puts the unanswered reads of one client behind all waiting reads. The reads of other clients
+     * keep their places. Suppose a client gets 1,000 values of 1 MB. The partition answers in about 500 parts, and the
+     * reads of other clients wait for only one of these parts.
+     *
+     * <p>Changes nothing if that client has later reads in this queue. The reads of one client must keep their order.
+     * Otherwise a later result could have an older value than an earlier result.
+     *
+     * @param rest the batch in flight, after the partition has answered a part of it
+     * @param answered the size of that part. The client of the last result moves; without results, the first client moves
+     * @return whether the whole batch has moved, so that it is not in flight any more
+     */
+    boolean letOthersPass(Batch rest, int answered, CommandReader cursor) {
+        ResultHandler client = answered == 0 ? rest.handler() : rest.lastServed;
+        if (write || !rest.waitingHandlers().contains(client)) {
+            return false; // the client has no reads to move
+        }
+        if (hasClientOf(List.of(client), waiting())) {
+            return false; // its later reads would pass these reads
+        }
+        boolean isOnlyClient = rest.waitingHandlers().stream().allMatch(client::equals);
+        if (isOnlyClient && sealed.isEmpty() && !isGathering()) {
+            return false; // no other client waits
+        }
+        endBatch();
+        if (isOnlyClient) {
+            inFlight.remove(rest);
+            sealed.add(rest);
+        } else {
+            sealed.add(rest.takeOut(each -> each == client, cursor));
+        }
+        return isOnlyClient;
+    }
+
+    private static boolean hasClientOf(List<ResultHandler> handlers, Stream<Batch> batches) {
+        Set<ResultHandler> clients = new HashSet<>(handlers);
+        return batches.anyMatch(each -> !Collections.disjoint(clients, each.waitingHandlers()));
+    }
+
+    /**
+     * If the batch must wait for deferred reads, makes it the next batch of this queue and returns true. The reads of a
+     * client must keep their order, so the batch waits if one of its clients has a deferred read. A batch for another
+     * node always waits, because other nodes keep only the newest reads of this node.
+     */
+    boolean holdBackIfDeferred(Batch batch, boolean isForThisNode) {
+        boolean waits = deferred != null
+                && (!deferred.inFlight.isEmpty() || deferred.isGathering() || !deferred.sealed.isEmpty())
+                && (!isForThisNode || hasClientOf(batch.waitingHandlers(), deferred.unanswered()));
+        if (waits) {
+            Marks.reached("reads wait for deferred reads");
+            sealed.addFirst(batch);
+            inFlight.remove(batch);
+        }
+        return waits;
+    }
+
+    /**
+     * Adds a batch without commands after large results, if nothing waits in this queue. The replicas remember the results
+     * of the last batch of this node, in case it is repeated.
+     *
+     * <p>Suppose a client sends a {@code gat} for one large value of each partition, and then nothing more:
+     * without the empty batches, each replica would keep a copy of all these values.
+     */
+    void freeLargeResults(int resultBytes, Clock clock, RouterSettings settings) {
+        boolean areLarge = write && resultBytes > settings.rememberedBytes();
+        if (areLarge && sealed.isEmpty() && !isGathering()) {
+            gathering.replaceResults(clock.monotonicNanos() + settings.commandTimeoutNanos());
+            sealed.add(seal());
+        }
+    }
+
+    /** Lets the next command begin a new batch. */
+    void endBatch() {
+        if (isGathering()) {
+            sealed.add(seal());
+        }
+    }
+
+    /** Returns the batch that was being filled, and begins another one. */
+    Batch seal() {
+        Batch full = gathering;
+        full.seal(commands.take());
+        gathering = new Batch(this);
+        beginBatch();
+        return full;
+    }
+}

@@ -1,0 +1,92 @@
+package io.ringleader.gateway.routing;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Contains all queues of this node's router. Each partition has four: for reads, for writes, for entries of
+ * transactions, and for deferred reads. This class also remembers which queues may have a batch to send.
+ */
+final class PartitionQueues implements Iterable<PartitionQueue> {
+    private final List<PartitionQueue> queues = new ArrayList<>();
+    private final ArrayDeque<PartitionQueue> dirty = new ArrayDeque<>();
+    private final RouterSettings settings;
+    private BooleanSupplier hasChannels = () -> false;
+
+    PartitionQueues(int partitions, RouterSettings settings) {
+        this.settings = settings;
+        int eachBytes = settings.keptBytes() / partitions / 3;
+        for (int partition = 0; partition < partitions; partition++) {
+            PartitionQueue deferred = new PartitionQueue(partition, false, false, 0, null);
+            queues.add(new PartitionQueue(partition, false, false, eachBytes, deferred));
+            queues.add(new PartitionQueue(partition, true, false, eachBytes, null));
+            queues.add(new PartitionQueue(partition, true, true, eachBytes, null));
+            queues.add(deferred);
+        }
+    }
+
+    PartitionQueue of(int partition, boolean write) {
+        return queues.get(4 * partition + (write ? 1 : 0));
+    }
+
+    PartitionQueue ofTransactions(int partition) {
+        return queues.get(4 * partition + 2);
+    }
+
+    List<Batch> inFlightOf(int partition) {
+        return queues.subList(4 * partition, 4 * partition + 4).stream()
+                .flatMap(queue -> queue.inFlight.stream())
+                .toList();
+    }
+
+    void useChannels(BooleanSupplier areKnown) {
+        hasChannels = areKnown;
+    }
+
+    /** Called when the queue may have a batch to send. */
+    void touch(PartitionQueue queue) {
+        if (queue.markDirty()) {
+            dirty.add(queue);
+        }
+    }
+
+    /** Removes and returns a batch that may be sent now; null if no queue has one. */
+    Batch takeNext() {
+        Batch next = null;
+        while (next == null && !dirty.isEmpty()) {
+            PartitionQueue queue = dirty.poll();
+            queue.markClean();
+            next = queue.takeNext(hasChannels.getAsBoolean() ? settings.joiningMaxBytes() : 0);
+        }
+        return next;
+    }
+
+    void addInFlight(Batch batch, long nowNanos) {
+        batch.onStarted(nowNanos, settings);
+        batch.queue.addInFlight(batch);
+        touch(batch.queue); // the next batch may join this batch
+    }
+
+    /** Called when a batch in flight has ended. Reads may have waited for a batch of deferred reads. */
+    void removeInFlight(Batch batch) {
+        PartitionQueue queue = batch.queue;
+        queue.inFlight.remove(batch);
+        touch(queue);
+        PartitionQueue reads = of(queue.partition, false);
+        if (queue == reads.deferred) {
+            touch(reads);
+        }
+    }
+
+    int touched() {
+        return dirty.size();
+    }
+
+    @Override
+    public Iterator<PartitionQueue> iterator() {
+        return queues.iterator();
+    }
+}

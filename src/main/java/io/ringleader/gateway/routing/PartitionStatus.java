@@ -1,0 +1,111 @@
+package io.ringleader.gateway.routing;
+
+import io.ringleader.loop.Clock;
+import io.ringleader.store.command.Encodable;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Tells how the partitions keep up with the commands of this node. The users of the router need this for backpressure:
+ * they refuse or delay commands for a partition that does not answer.
+ */
+public final class PartitionStatus {
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final PartitionQueues queues;
+    private final Clock clock;
+    private final RouterSettings settings;
+    /** By partition: when it was first asked after its last result; {@link #NEVER} if it was not asked since. */
+    private final long[] unansweredSinceNanos;
+
+    private final long[] knownIndexes;
+    private long resultCount;
+
+    PartitionStatus(int partitions, PartitionQueues queues, Clock clock, RouterSettings settings) {
+        this.queues = queues;
+        this.clock = clock;
+        this.settings = settings;
+        knownIndexes = new long[partitions];
+        unansweredSinceNanos = new long[partitions];
+        Arrays.fill(unansweredSinceNanos, NEVER);
+    }
+
+    void onAsked(int partition) {
+        unansweredSinceNanos[partition] = Math.min(unansweredSinceNanos[partition], clock.monotonicNanos());
+    }
+
+    void onResults(int partition, long appliedIndex) {
+        resultCount++;
+        knownIndexes[partition] = Math.max(knownIndexes[partition], appliedIndex);
+        onAlive(partition);
+    }
+
+    /** Called when the partition has answered a batch, or has a new leader. */
+    void onAlive(int partition) {
+        unansweredSinceNanos[partition] = NEVER;
+    }
+
+    /** Returns the highest applied index that a replica of the partition has sent to this node with a result. */
+    public long knownIndex(int partition) {
+        return knownIndexes[partition];
+    }
+
+    /** Called when partitions may continue from earlier entries than this node has seen, as after a recovery. */
+    public void forgetIndexes() {
+        Arrays.fill(knownIndexes, 0);
+    }
+
+    /** Returns how many batches the partitions have answered. */
+    long resultCount() {
+        return resultCount;
+    }
+
+    /**
+     * Returns whether a command for the partition has waited for half of the command timeout and was not even sent yet.
+     * If so, a new command would probably time out, too, so the caller should refuse it immediately.
+     */
+    public boolean isBehind(int partition, boolean write, long nowNanos) {
+        return queues.of(partition, write).hasWaitedSince(nowNanos - settings.commandTimeoutNanos() / 2);
+    }
+
+    /** Returns the error for a command that is refused because its partition {@link #isBehind is behind}. */
+    public static String behind(int partition) {
+        return "busy, partition " + partition + " is behind with what was asked before";
+    }
+
+    /** Returns whether the partition has answered no batch for half of the command timeout, although it was asked. */
+    public boolean isStuck(int partition) {
+        return unansweredSinceNanos[partition] <= clock.monotonicNanos() - settings.commandTimeoutNanos() / 2;
+    }
+
+    /**
+     * Returns whether an entry of a transaction has waited for its result for so long that the partition may be unable
+     * to answer.
+     */
+    public boolean isSilent(int partition) {
+        List<Batch> batches = queues.ofTransactions(partition).inFlight;
+        return !batches.isEmpty()
+                && batches.get(0).commandCount() > 0
+                && clock.monotonicNanos() - batches.get(0).askedNanos() >= settings.attemptNanos();
+    }
+
+    boolean isReading(int partition) {
+        return !queues.of(partition, false).inFlight.isEmpty();
+    }
+
+    /** Returns whether a client's plain write of this key is in flight, see {@link Encodable#keyHash}. */
+    public boolean isWriting(int partition, long keyHash) {
+        return queues.of(partition, true).hasKey(keyHash);
+    }
+
+    /** Returns whether a write with results of this size would fit into the next batch that leaves for the partition. */
+    public boolean fitsInNextBatch(int partition, long resultBytes) {
+        PartitionQueue queue = queues.of(partition, true);
+        return queue.sealed.isEmpty() && (!queue.isGathering() || queue.hasRoomFor(0, resultBytes, settings));
+    }
+
+    /** See {@link RouterSettings#resultMaxBytes}. */
+    public long resultMaxBytes() {
+        return settings.resultMaxBytes();
+    }
+}

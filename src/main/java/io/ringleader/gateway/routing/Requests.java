@@ -1,0 +1,46 @@
+package io.ringleader.gateway.routing;
+
+import io.ringleader.gateway.BatchRequest;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The requests of the router that may still get a result. If a batch gets no result in time, the router sends it again
+ * with a new id. A late result of an earlier request counts, too. Suppose each sync of the leader's disk takes two
+ * seconds: the router repeats the batch after one second, and the result of the first request comes first.
+ */
+final class Requests {
+    private final Map<Long, Batch> batches = new HashMap<>();
+    private long nextId;
+
+    Requests(long incarnation) {
+        nextId = BatchRequest.firstId(incarnation);
+    }
+
+    /** Returns the id for the next request of the batch. */
+    long begin(Batch batch) {
+        long id = batch.isInZone() ? BatchRequest.idInZone(nextId) : nextId;
+        nextId++;
+        batches.put(id, batch);
+        return id;
+    }
+
+    /** Returns the batch that is answered; null if it has ended. */
+    Batch answered(long id) {
+        return batches.remove(id);
+    }
+
+    boolean isFor(long id, int partition) {
+        Batch batch = batches.get(id);
+        return batch != null && batch.partition() == partition && !BatchRequest.isInZone(id);
+    }
+
+    /** From now on, no result of a request with the present bytes of the batch counts. */
+    void end(Batch batch) {
+        batch.endRequests(batches.keySet());
+    }
+
+    int size() {
+        return batches.size();
+    }
+}

@@ -1,0 +1,371 @@
+package io.ringleader.gateway.routing;
+
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.isAudited;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.Servers;
+import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
+import io.ringleader.loop.LoopRef;
+import io.ringleader.loop.Ticker;
+import io.ringleader.ring.Ring;
+import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.Encodable;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Sends the commands of this node's clients to the leaders of their partitions, and returns the results.
+ *
+ * <p>The router gathers commands in batches, and gives each batch of writes a number. If no result arrives, the router
+ * cannot know whether the batch or only its result was lost. So it sends the batch again <em>with the same number</em>,
+ * until it has a result or the time is up. A {@linkplain io.ringleader.store.PartitionStore store} executes only the
+ * first copy, and answers a later copy with the remembered results. Reads change nothing, so they need no number.
+ *
+ * <p>Each batch of writes belongs to a <i>channel</i>, which has only one batch in flight. To have several batches in flight
+ * to one partition, the router uses several channels.
+ */
+public final class Router {
+    private static final byte[] ANY_KEY = {'?'};
+
+    /** Sends requests to this node's raft loop or to another node. */
+    public interface Sender {
+        /** @param via the node that passes the request on; {@code Servers.NO_NODE} to send it directly */
+        void send(int node, int via, BatchRequest request);
+    }
+
+    private static final long TIMER_NANOS = 10_000_000L;
+
+    private final int self;
+    private final Clock clock;
+    private final RouterSettings settings;
+    private final LoopRef<? extends Sender> sender;
+    private final PartitionQueues queues;
+    private final Requests requests;
+    private final CommandReader cursor = new CommandReader();
+    public final ResultDispatcher dispatcher;
+    /** Runs while a batch is in flight. */
+    private final Ticker timer;
+
+    // The special cases. You can follow a plain set and a plain get without them.
+    public final Routes routes;
+    public final LeaderSearch leaders;
+    public final Incarnation incarnation;
+    public final PartitionStatus status;
+    private final BatchFailures failures;
+
+    public Router(
+            int self,
+            long incarnation,
+            Ring ring,
+            Loop loop,
+            Clock clock,
+            RouterSettings settings,
+            LoopRef<? extends Sender> sender) {
+        this.self = self;
+        this.clock = clock;
+        this.settings = settings;
+        this.sender = sender;
+        queues = new PartitionQueues(ring.partitions(), settings);
+        requests = new Requests(incarnation);
+        dispatcher = new ResultDispatcher(queues, settings);
+        timer = new Ticker(loop, TIMER_NANOS, this::onTimer);
+        routes = new Routes(self, ring, clock, settings);
+        leaders = new LeaderSearch(self, routes, queues, clock, settings);
+        this.incarnation = new Incarnation(incarnation, queues);
+        status = new PartitionStatus(ring.partitions(), queues, clock, settings);
+        failures = new BatchFailures(routes, clock, cursor);
+        loop.atEndOfBurst(this::sendAll);
+    }
+
+    // ---- 1. gather commands in batches
+
+    public int partitionOf(byte[] buffer, int keyOffset, int keyLength) {
+        return routes.ring().partitionOf(buffer, keyOffset, keyLength);
+    }
+
+    /** Reads any key of the partition, only to get a result that is at least as new as all acknowledged writes. */
+    public void look(int partition, ResultHandler handler) {
+        ask(partition, false, out -> CommandWriter.look(out, ANY_KEY, 0, ANY_KEY.length), Long.SIZE, 0, handler, 0);
+    }
+
+    /**
+     * Adds a command to the next batch for its partition. The handler gets the result or an error.
+     *
+     * @param commandBytes the largest size that the encoded command can have
+     * @param resultBytes the largest size of the value that a write such as {@code gat} returns; otherwise 0
+     * @param slot a number that the handler gets back with the result
+     * @param sinceNanos when the timeout of the command began. The caller may have tried the command in another way before
+     */
+    public void ask(
+            int partition,
+            boolean write,
+            Encodable command,
+            long commandBytes,
+            long resultBytes,
+            ResultHandler handler,
+            long slot,
+            long sinceNanos) {
+        PartitionQueue queue = queues.of(partition, write);
+        queue.ask(command, commandBytes, resultBytes, handler, slot, sinceNanos, settings);
+        sendAtEndOfBurst(queue);
+    }
+
+    private void sendAtEndOfBurst(PartitionQueue queue) {
+        queue.noteTime(clock);
+        queues.touch(queue);
+    }
+
+    // ---- 2. number each batch, and send it
+
+    /** Called when the loop has run a burst of tasks. Starts all batches that need not wait for earlier batches. */
+    private void sendAll() {
+        for (Batch batch = queues.takeNext(); batch != null; batch = queues.takeNext()) {
+            start(batch);
+        }
+    }
+
+    /** Sends the first copy: writes go to the leader, reads to a near replica. Reads may be held back until earlier reads end. */
+    private void start(Batch batch) {
+        failures.dropUnwantedWrites(batch);
+        if (batch.hasNothingToSend()) {
+            finish(batch);
+            return;
+        }
+        numberWrites(batch);
+        int target = leaders.firstTarget(batch);
+        if (!batch.queue.holdBackIfDeferred(batch, target == self)) {
+            queues.addInFlight(batch, clock.monotonicNanos());
+            status.onAsked(batch.partition());
+            attempt(batch, target);
+        }
+    }
+
+    /** Gives a batch of writes the next number. Called only for commands that were certainly not applied yet. */
+    private void numberWrites(Batch batch) {
+        if (batch.queue.write) {
+            batch.queue.number(batch, self, incarnation.current(), clock.wallMillis());
+        }
+    }
+
+    /**
+     * Sends one copy, with a new request id and the same number. There is one exception: the batch gets a new number if this
+     * process has taken a higher {@link Incarnation}, and certainly no copy was applied.
+     */
+    private void attempt(Batch batch, int target) {
+        if (incarnation.needsNewHeader(batch)) {
+            batch.copyBytes();
+            numberWrites(batch);
+        }
+        int via = routes.beginAttempt(batch, target);
+        batch.onAttempt(requests.begin(batch), target, via, clock.monotonicNanos());
+        timer.start();
+        BatchRequest request = batch.request(self);
+        sender.run(raftLoop -> raftLoop.send(target, via, request));
+    }
+
+    // ---- 3. return the results
+
+    /** Called when a node has answered. Accepts the results of any copy, but ignores refusals of earlier copies. */
+    public void onBatchResult(BatchResult result) {
+        Batch batch = requests.answered(result.requestId());
+        if (batch == null) {
+            return; // a late result of a batch that has ended
+        }
+        boolean isLastCopy = batch.onResult(result.requestId());
+        if (result.status() == BatchResult.Status.OK) {
+            if (isLastCopy) {
+                leaders.onServed(batch);
+            }
+            onResults(batch, result);
+        } else if (isLastCopy) {
+            onRefusal(batch, result);
+        }
+    }
+
+    /**
+     * Returns whether this request went to the partition, and still waits for its result. Reads in a proxy's zone do not
+     * count, because the proxy must not take its rules from a follower.
+     */
+    public boolean awaits(long requestId, int partition) {
+        return requests.isFor(requestId, partition);
+    }
+
+    /** Gives the results to the handlers. Each answered command leaves the batch. */
+    private void onResults(Batch batch, BatchResult result) {
+        requests.end(batch);
+        status.onResults(batch.partition(), result.appliedIndex());
+        int answered = dispatcher.dispatch(batch, result, clock.monotonicNanos());
+        if (batch.commandCount() == 0) {
+            finish(batch);
+            batch.queue.freeLargeResults(result.results().length, clock, settings);
+        } else if (answered == result.answered()) {
+            sendRest(batch, answered); // the store has stopped within the batch
+        } else {
+            batch.onOutcomeUnknown();
+            fail(batch, "node " + batch.target + " sent an incomplete answer");
+        }
+    }
+
+    /** Forgets the batch, so that the next batch of its queue can start. */
+    private void finish(Batch batch) {
+        expect(batch.commandCount() == 0, "a batch ends only when all its commands are answered");
+        requests.end(batch);
+        queues.removeInFlight(batch);
+    }
+
+    // ---- 4. without results: send the batch again, or give up
+
+    /** Returns whether a batch is still in flight. */
+    private boolean onTimer() {
+        long nowNanos = clock.monotonicNanos();
+        boolean idle = true;
+        for (PartitionQueue queue : queues) {
+            if (!queue.inFlight.isEmpty() || !queue.sealed.isEmpty()) {
+                String reason = queue.reasonForWaiting();
+                List.copyOf(queue.inFlight).forEach(batch -> checkTimeouts(batch, nowNanos)); // batches may end
+                failures.expireWaiting(queue, nowNanos, reason);
+            }
+            expect(!isAudited() || !queue.isForgotten(), "commands wait only for batches in flight");
+            idle &= queue.inFlight.isEmpty();
+        }
+        expect(!idle || requests.size() == 0, "an idle router remembers no request");
+        return !idle;
+    }
+
+    private void checkTimeouts(Batch batch, long nowNanos) {
+        if (nowNanos >= batch.deadlineNanos) {
+            fail(batch, batch.reasonForTimeout());
+        } else if (batch.isResultOverdue(nowNanos, settings)) {
+            leaders.targetAfterTimeout(batch).ifPresent(target -> attempt(batch, target));
+        } else if (batch.isBackoffOver(nowNanos)) {
+            attempt(batch, leaders.targetAfterBackoff(batch));
+        }
+    }
+
+    /** Called when this node's replica of the partition has a new leader, or has no leader any more. */
+    public void onLeaderChanged(int partition, int leader) {
+        leaders.setLeading(partition, leader == self);
+        onLeads(partition, leader);
+    }
+
+    /** Sends the batches in flight to a node that says that it leads, because the old leader may have crashed. */
+    public void onLeads(int partition, int leader) {
+        leaders.setLeader(partition, leader);
+        if (leader != Servers.NO_NODE) {
+            status.onAlive(partition);
+            for (Batch batch : queues.inFlightOf(partition)) {
+                leaders.targetAfterElection(batch, leader).ifPresent(target -> attempt(batch, target));
+            }
+        }
+    }
+
+    private void onRefusal(Batch batch, BatchResult result) {
+        if (batch.isInZone()) { // whatever the follower lacks, the leader may have it
+            leaders.targetAfterRefusal(batch, result).ifPresent(target -> attempt(batch, target));
+            return;
+        }
+        switch (result.status()) {
+            case NOT_LEADER, LOST ->
+                leaders.targetAfterRefusal(batch, result).ifPresent(target -> attempt(batch, target));
+            case UNREACHABLE -> leaders.onUnreachable(batch);
+            case BUSY -> {
+                batch.onError("node " + batch.target + " has too many uncommitted writes, or still applies its log");
+                batch.backOff(clock.monotonicNanos());
+            }
+            case STALE -> {
+                if (incarnation.tryRenew(batch, result.higherIncarnation())) {
+                    batch.backOff(clock.monotonicNanos());
+                } else {
+                    fail(batch, "another process has taken the place of node " + self);
+                }
+            }
+            case DISK_FULL ->
+                fail(batch, "too many disks are full, on nodes " + new String(result.results(), US_ASCII));
+            case TOO_LARGE -> {
+                batch.onOutcomeUnknown();
+                fail(batch, "the answer of node " + batch.target + " is too large for a frame");
+            }
+            case REFUSED -> fail(batch, "node " + batch.target + " refused the batch as malformed");
+            case OK -> throw new IllegalArgumentException("The status OK is no refusal.");
+        }
+    }
+
+    /**
+     * Called when the store has stopped within a batch: at a locked key, for evictions, or because the results would be too
+     * large. The remaining commands had no effect, so they get a new number. They go before all later writes.
+     */
+    private void sendRest(Batch batch, int answered) {
+        batch.dropAnswered(cursor, answered);
+        failures.dropUnwantedWrites(batch);
+        if (batch.hasNothingToSend()) {
+            finish(batch);
+            return;
+        }
+        numberWrites(batch);
+        PartitionQueue queue = batch.queue;
+        if (queue.letOthersPass(batch, answered, cursor) || queue.holdBackIfDeferred(batch, batch.target == self)) {
+            queues.touch(queue);
+        } else {
+            attempt(batch, batch.target);
+        }
+    }
+
+    /** Gives an error to each handler. If a copy got no answer, the error says that the outcome is unknown. */
+    private void fail(Batch batch, String reason) {
+        failures.failInFlight(batch, reason);
+        finish(batch);
+    }
+
+    // ---- for other parts of the node
+
+    /** Like the other {@code ask}, with a timeout that begins now. */
+    public void ask(
+            int partition,
+            boolean write,
+            Encodable command,
+            long commandBytes,
+            long resultBytes,
+            ResultHandler handler,
+            long slot) {
+        ask(partition, write, command, commandBytes, resultBytes, handler, slot, clock.monotonicNanos());
+    }
+
+    /** Like {@code ask}, for an entry of a transaction, such as PREPARE. The result is the vote of the partition. */
+    public void askTransaction(
+            int partition, Encodable command, long commandBytes, long resultBytes, ResultHandler handler, long slot) {
+        PartitionQueue queue = queues.ofTransactions(partition);
+        queue.ask(command, commandBytes, resultBytes, handler, slot, clock.monotonicNanos(), settings);
+        sendAtEndOfBurst(queue);
+    }
+
+    /** Puts the next entry of a transaction into a new batch, so that the replicas can serve reads in between. */
+    public void endTransactionBatch(int partition) {
+        queues.ofTransactions(partition).endBatch();
+    }
+
+    /** Sets the test whether all nodes accept several batches in flight. Until they do, each queue has only one. */
+    public void useChannels(BooleanSupplier areKnown) {
+        queues.useChannels(areKnown);
+    }
+
+    public int partitions() {
+        return routes.ring().partitions();
+    }
+
+    int self() {
+        return self;
+    }
+
+    /** Describes the commands without a result, for tests; empty if there are none. */
+    public String unfinished() {
+        if (requests.size() == 0 && queues.touched() == 0) {
+            return "";
+        }
+        return " router: " + requests.size() + " requests are under way, " + queues.touched() + " queues are dirty;";
+    }
+}

@@ -1,0 +1,244 @@
+package io.ringleader.gateway.session;
+
+import io.ringleader.budget.Budget;
+import io.ringleader.memcached.Request;
+import io.ringleader.memcached.RequestHandler;
+import java.nio.ByteBuffer;
+
+/**
+ * Admits the requests of one connection to memory. A request that has no room stays in the input buffer, and the session
+ * stops reading from the connection, unless it {@linkplain Departure#watchesForEnd watches for the end}. So TCP slows down
+ * a client that sends faster than it is served, or does not read its replies. If a request has waited for the command
+ * timeout, it is admitted without memory, and gets an error.
+ */
+final class ClientBackpressure implements Budget.Waiter {
+    /** If the commands in the queue take this much memory, the session reads no more. */
+    private static final int QUEUE_MAX_BYTES = 1 << 20;
+    /** The largest size of a command for one key of a get or gat. */
+    private static final int KEY_COMMAND_BYTES = 270;
+    /** A longer request is read ahead only if its command would have room. */
+    private static final int LONG_REQUEST_BYTES = 64 << 10;
+
+    private enum RequestType {
+        /** One command, or the keys of one line. */
+        COMMANDS,
+        /** A request that needs no partition, such as {@code stats}. */
+        LOCAL,
+        /** A long request of which only a part has arrived. */
+        INCOMPLETE,
+        /** A get that waits for its {@link LongGetRoom}. */
+        LONG_GET
+    }
+
+    private final ClientServices services;
+    private final ClientConnection client;
+    private final CommandQueue queue;
+    private final CurrentStep step;
+    private final Answers answers;
+    private final Runnable wakeSession;
+    private final Refusals refusals;
+    private final Login login;
+    private final Departure departure;
+    /** For the commands in the queue. */
+    private final Budget.Claim claim;
+
+    // The request that has asked for admission last
+    private RequestType type = RequestType.COMMANDS;
+    private int commands;
+    /** The most that the request can count in the budget. */
+    private long bytes;
+    /** The lane of the budget in which {@link RequestType#COMMANDS} wait. */
+    private int lane;
+    /** Whether the request has waited too long for memory. */
+    private boolean isRefusing;
+
+    /** Null unless the session reads a long get. */
+    private LongGetRoom longGet;
+
+    ClientBackpressure(SessionParts parts, Refusals refusals, Login login, Departure departure) {
+        this.refusals = refusals;
+        this.login = login;
+        this.departure = departure;
+        services = parts.services;
+        client = parts.client;
+        queue = parts.queue;
+        step = parts.step;
+        answers = parts.answers;
+        wakeSession = parts.wakeSession;
+        claim = services.memory().commands.claim(this);
+    }
+
+    // ---- admission
+
+    /** @param toLane the partition of a single key; otherwise {@link ClientMemory#severalPartitions} */
+    boolean admitCommands(int count, int valueBytes, int toLane) {
+        lane = toLane;
+        return admit(RequestType.COMMANDS, count, valueBytes);
+    }
+
+    boolean admitLocal() {
+        return admit(RequestType.LOCAL, 1, 0);
+    }
+
+    /**
+     * Stalls the input if the parser waits for the rest of a long request that would have no room. Suppose the earlier
+     * commands wait for a dead partition: the request would hold its buffer meanwhile.
+     */
+    void admitIncomplete(int neededBytes) {
+        if (neededBytes > LONG_REQUEST_BYTES && !queue.isEmpty()) {
+            admit(RequestType.INCOMPLETE, 1, neededBytes);
+        }
+    }
+
+    /** See {@link RequestHandler#beginLongGet}. */
+    long admitLongGet() {
+        if (longGet == null) {
+            longGet = new LongGetRoom(services, wakeSession);
+        }
+        return admit(RequestType.LONG_GET, 1, 0) ? longGet.lineMaxBytes() : RequestHandler.NOT_YET;
+    }
+
+    private boolean admit(RequestType ofRequest, int count, int valueBytes) {
+        type = ofRequest;
+        commands = count;
+        // One more command is for the END behind the keys.
+        bytes = (count + 1L) * CommandQueue.COMMAND_BYTES
+                + (long) count * KEY_COMMAND_BYTES
+                + Command.OVERHEAD_BYTES
+                + valueBytes;
+        boolean hasRoom = claimRoom();
+        client.setStalled(!hasRoom);
+        return hasRoom;
+    }
+
+    /** Returns whether the session can read the request now. If not, {@link #resumeReading} tries again later. */
+    private boolean claimRoom() {
+        if (!client.isOpen()
+                || client.isClosing()
+                || login.isDelaying()
+                || client.unreadBytes() >= answers.ownRoomBytes()) {
+            return false;
+        }
+        if (type == RequestType.LONG_GET) {
+            return queue.isEmpty() && longGet.claim();
+        }
+        return queue.isEmpty() ? claimOrWait() : claimIfSpare();
+    }
+
+    /** Claims room for a request behind other commands. Such a request does not wait in the budget. */
+    private boolean claimIfSpare() {
+        return queue.size() + commands <= services.pipelineMaxCommands()
+                && queue.commandBytes() < QUEUE_MAX_BYTES
+                && claim.growIfSpare(queue.chargedBytes() + bytes);
+    }
+
+    /** Claims room for the first request of the queue. */
+    private boolean claimOrWait() {
+        if (isRefusing || type == RequestType.INCOMPLETE || claim.bytes() >= bytes) {
+            return true;
+        }
+        claim.shrink(0);
+        // One request without a key needs no claim, so an operator can log in and send stats while the budget is full.
+        return answers.claimForReplies() && (type == RequestType.LOCAL || claim.grow(bytes, lane));
+    }
+
+    boolean hasClaimed() {
+        return !client.isStalled() && claim.bytes() > 0;
+    }
+
+    /** Whether the session has no command, and neither holds nor awaits memory for a command. */
+    boolean isIdle() {
+        return queue.isEmpty() && claim.bytes() == 0 && !claim.isWaiting();
+    }
+
+    /** Returns null unless the session reads a long get. */
+    LongGetRoom longGet() {
+        return longGet;
+    }
+
+    // ---- waiting
+
+    /** Takes no more input if a request has no room, or if the connection is closing. Returns true in these cases. */
+    boolean stopReadingIfBlocked(ByteBuffer in) {
+        if (client.isClosing()) {
+            // Drop all further commands. If they filled the buffer, the connection would be closed at once, and the
+            // client would lose the replies to its earlier commands.
+            in.position(in.limit());
+            return true;
+        }
+        if (client.isStalled() && client.isOpen()) {
+            client.socket().setReading(departure.watchesForEnd());
+            resumeReading(); // the session may have made room already, and perhaps no later event follows
+            return true;
+        }
+        return false;
+    }
+
+    /** Continues to read from the connection if there is room for the request that waits in the input buffer. */
+    void resumeReading() {
+        if (client.isStalled() && claimRoom()) {
+            client.socket().setReading(false); // only a change makes the connection present its input again
+            client.socket().setReading(true);
+        }
+    }
+
+    @Override
+    public void onGranted() {
+        wakeSession.run();
+    }
+
+    @Override
+    public void onOverdue() {
+        claim.stopWaiting();
+        isRefusing = true;
+        resumeReading();
+    }
+
+    /** Whether the request has no memory, so that each of its commands must be {@linkplain #refuse refused}. */
+    boolean isRefusing() {
+        return isRefusing;
+    }
+
+    /** Drops a command of the request. Only the first command gets an error, which answers the whole request. */
+    void refuse(Request request, boolean isFirst) {
+        if (isFirst && !client.isClosing()) {
+            queue.add(Command.Type.LINE).replyWith(request.reply());
+            refusals.refuseFirst(request.isWrite(), Outcomes.noRoom(request.isWrite()));
+        }
+        commands--;
+        isRefusing = commands > 0;
+    }
+
+    // ---- releasing
+
+    /** Releases the memory of the answered commands, and of the replies that the client has read. */
+    void releaseUnused() {
+        releaseReadReplies();
+        claim.shrink(queue.chargedBytes() + (client.isStalled() && !client.isClosing() ? bytes : 0));
+    }
+
+    void releaseReadReplies() {
+        answers.releaseUnused();
+    }
+
+    void endLongGet() {
+        if (longGet != null) {
+            longGet.release();
+            longGet = null;
+        }
+    }
+
+    void onClosed() {
+        answers.release();
+        claim.stopWaiting();
+        endLongGet();
+        releaseAfterLastResult();
+    }
+
+    /** Releases the memory of a closed connection, unless the router still has copies of its commands. */
+    void releaseAfterLastResult() {
+        if (!step.hasInFlight()) {
+            claim.release();
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.ringleader.gateway.session;
+
+import io.ringleader.config.Schema;
+import io.ringleader.gateway.GatewayLimits;
+import io.ringleader.gateway.SettingsInForce;
+import io.ringleader.gateway.routing.Router;
+import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
+import io.ringleader.memcached.Credentials;
+import io.ringleader.memcached.ProtocolLimits;
+import io.ringleader.net.peer.Feature;
+import io.ringleader.store.command.ByteWriter;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The objects and limits that all client sessions of a node or proxy share.
+ *
+ * @param pipelineMaxCommands limit for the number of commands in the queue of one session
+ * @param outputMaxBytes limit for the output that a client has not read. The results that wait in the queue have a
+ *     limit of the same size
+ * @param sessions all open sessions, oldest first; each session adds and removes itself
+ * @param sessionNumbers gives each session a number that no other session of this process has
+ * @param admission decides which sessions are served
+ * @param memory the budgets of all sessions
+ * @param stops detects that the process was stopped for a while, and then closes all connections
+ * @param credentials the accounts of clients; empty if there are no logins
+ * @param shutdown ends the process; empty if clients are not allowed to do that
+ */
+public record ClientServices(
+        Loop loop,
+        Clock clock,
+        Router router,
+        ClientTransactions transactions,
+        ClientStats stats,
+        ProtocolLimits limits,
+        int pipelineMaxCommands,
+        long outputMaxBytes,
+        ByteWriter scratch,
+        Set<OpenSession> sessions,
+        IntSupplier sessionNumbers,
+        ClientLimit admission,
+        ClientMemory memory,
+        ValueLimit valueLimit,
+        FlushScope flushScope,
+        StopDetector stops,
+        Optional<Credentials> credentials,
+        Optional<Runnable> shutdown) {
+    private static final int PIPELINE_MAX_COMMANDS = 1024;
+
+    public static ClientServices of(
+            GatewayLimits limits,
+            Loop loop,
+            Clock clock,
+            Router router,
+            ClientTransactions transactions,
+            Supplier<SettingsInForce> settings,
+            Predicate<Feature> allKnow,
+            ClientStats stats,
+            Optional<Credentials> credentials,
+            Optional<Runnable> shutdown) {
+        return new ClientServices(
+                loop,
+                clock,
+                router,
+                transactions,
+                stats,
+                ProtocolLimits.ofItemMaxBytes((int) limits.sizes().itemMaxBytes())
+                        .with(() -> rulesOf(settings.get())),
+                PIPELINE_MAX_COMMANDS,
+                limits.sizes().connectionOutputMaxBytes() / 2,
+                ByteWriter.keeping(limits.sizes().budgets().keptBytes()),
+                new LinkedHashSet<>(),
+                new AtomicInteger()::incrementAndGet,
+                new ClientLimit(limits.sizes().maxConnections(), router.partitions() + 1),
+                new ClientMemory(
+                        limits.sizes().budgets().commands(),
+                        limits.sizes().budgets().answers(),
+                        loop,
+                        limits.commandTimeoutNanos(),
+                        router),
+                new ValueLimit(() -> allKnow.test(Feature.VALUE_LIMITS)),
+                new FlushScope(settings, () -> allKnow.test(Feature.CACHE_FLUSHES), limits.commandTimeoutNanos()),
+                new StopDetector(loop, clock, limits.commandTimeoutNanos()),
+                credentials,
+                shutdown);
+    }
+
+    private static ProtocolLimits.Rules rulesOf(SettingsInForce settings) {
+        return new ProtocolLimits.Rules(
+                settings.get(Schema.REFUSED_SET_REMOVES), settings.get(Schema.REFUSE_FLUSH_ALL), settings.cached());
+    }
+}

@@ -1,0 +1,192 @@
+package io.ringleader.gateway.session;
+
+import io.ringleader.budget.Budget;
+import io.ringleader.memcached.Credentials;
+import io.ringleader.net.Connection;
+import io.ringleader.net.ConnectionHandler;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves one client connection. A {@code set} or a {@code get} takes this way:
+ *
+ * <ol>
+ * <li>{@link #onBytes} parses the request, and the {@link Intake} adds it to the {@link CommandQueue}.
+ * <li>{@link #proceed} lets the {@link Steps} send the command to its partition.
+ * <li>When the result has arrived, {@link #proceed} runs again, and the steps write the reply.
+ * </ol>
+ */
+public final class ClientSession implements OpenSession, ConnectionHandler {
+    private static final Logger log = LoggerFactory.getLogger(ClientSession.class);
+
+    private final ClientServices services;
+    private final ClientConnection client;
+    private final Intake intake;
+    private final Steps steps;
+
+    // The special cases
+    private final ClientBackpressure backpressure;
+    private final Cancellation cancellation;
+    private final CommandDeadline deadline;
+    private final Departure departure; // notices that a client has left without its replies
+    private final SlowClient slowClient;
+    private final SoloCommands solo; // commands that run alone, such as flush_all and stats
+
+    /** Whether {@link Steps#execute} is running. */
+    private boolean isExecuting;
+
+    /** @param node empty in a proxy */
+    public ClientSession(ClientServices services, NodeQueries queries, Optional<NodeCommands> node) {
+        SessionParts parts = new SessionParts(services, node, this::proceed);
+        OpenTransaction transaction = new OpenTransaction(parts);
+        Refusals refusals = new Refusals(parts, transaction);
+        Login login = new Login(parts, this);
+        this.services = services;
+        client = parts.client;
+        cancellation = parts.cancellation;
+        deadline = parts.deadline;
+        departure = new Departure(services, parts.queue, cancellation);
+        solo = new SoloCommands(parts, transaction, queries);
+        backpressure = new ClientBackpressure(parts, refusals, login, departure);
+        slowClient = new SlowClient(parts, this, backpressure, transaction, solo);
+        intake = new Intake(parts, this, queries, backpressure, login, solo, departure);
+        steps = new Steps(parts, transaction, refusals, solo);
+    }
+
+    @Override
+    public void onOpen(Connection connection) {
+        long nowNanos = services.clock().monotonicNanos();
+        boolean mustLogIn =
+                services.credentials().filter(Credentials::areRequired).isPresent();
+        client.onOpen(connection, nowNanos);
+        services.sessions().add(this);
+        services.admission().enter(this, mustLogIn, nowNanos);
+    }
+
+    @Override
+    public int onBytes(ByteBuffer in) {
+        long nowNanos = services.clock().monotonicNanos();
+        client.onInput(nowNanos);
+        if (services.stops().closeIfStopped(nowNanos)) {
+            return 0; // the process was frozen, so the input is too old, and the connection is closed
+        }
+        int neededBytes = readCommands(in, nowNanos);
+        proceed();
+        return backpressure.stopReadingIfBlocked(in) ? 0 : neededBytes;
+    }
+
+    /** Adds the commands of the input to the queue, as far as they have room. Returns how many bytes an incomplete request needs. */
+    private int readCommands(ByteBuffer in, long nowNanos) {
+        if (backpressure.isIdle()) {
+            deadline.restart(nowNanos);
+        }
+        departure.onInput(nowNanos, in);
+        int neededBytes = client.parse(in, intake);
+        backpressure.admitIncomplete(neededBytes);
+        departure.afterInput(client.isStalled(), in);
+        return neededBytes;
+    }
+
+    /**
+     * Does all that can be done now: writes replies, begins commands, continues to read, or closes the connection. Runs
+     * after each event, such as input, a result or free memory. Suppose a result arrives immediately, while the session
+     * parses or executes. Then this method does nothing, and the session finds the result afterwards.
+     */
+    private void proceed() {
+        if (!client.isOpen()) {
+            backpressure.releaseAfterLastResult();
+        } else if (!isExecuting && !client.isBeingParsed()) {
+            isExecuting = true;
+            steps.execute();
+            isExecuting = false;
+            backpressure.releaseUnused();
+            solo.continueListing();
+            backpressure.resumeReading();
+            client.closeIfAnswered();
+        }
+    }
+
+    // ---- when memory is short, or the client is slow
+
+    @Override
+    public void onOutputDrained() {
+        slowClient.onOutputDrained();
+        if (client.hasCommands() || solo.hasBegunAny()) {
+            deadline.restart(services.clock().monotonicNanos());
+            proceed();
+        } else {
+            backpressure.releaseReadReplies();
+        }
+    }
+
+    @Override
+    public boolean onNoRoomForInput() {
+        return client.refuseValue();
+    }
+
+    @Override
+    public void yieldMemory(long nowNanos, Budget budget) {
+        slowClient.yieldMemory(nowNanos, budget);
+    }
+
+    // ---- the end of the connection
+
+    /** Tells the session how long its client has already waited for a write at a starting proxy. Called before {@link #onOpen}. */
+    public void continueWait(long waitedNanos) {
+        departure.continueWait(waitedNanos);
+    }
+
+    /** The client may have closed only its sending side, so it still gets its replies. */
+    @Override
+    public boolean onInputEnded() {
+        departure.onEnd();
+        end(false);
+        return true;
+    }
+
+    @Override
+    public void end(boolean atOnce) {
+        client.end(atOnce);
+        proceed();
+    }
+
+    @Override
+    public Rest rest() {
+        return client.rest();
+    }
+
+    @Override
+    public void drain() {
+        client.drain();
+    }
+
+    @Override
+    public void dismiss(byte[] reply) {
+        intake.reply(reply);
+        client.quit();
+    }
+
+    @Override
+    public void drop(String reason) {
+        cancellation.giveUp();
+        client.socket().close(reason);
+    }
+
+    @Override
+    public void onClosed(String reason) {
+        departure.onEnd();
+        client.onClosed();
+        backpressure.onClosed();
+        services.sessions().remove(this);
+        services.admission().leave(this);
+        solo.onClosed();
+        log.debug("Client connection closed: {}", reason);
+    }
+
+    @Override
+    public SessionState state() {
+        return client.state(solo.isWatching());
+    }
+}

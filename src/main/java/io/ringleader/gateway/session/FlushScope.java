@@ -1,0 +1,46 @@
+package io.ringleader.gateway.session;
+
+import io.ringleader.config.Schema;
+import io.ringleader.gateway.SettingsInForce;
+import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.Encodable;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Decides what a client's {@code flush_all} removes.
+ *
+ * @param allKnowCacheFlushes whether all nodes can flush only their caches
+ * @param timeoutNanos how long a flush waits at the {@link SettingsBarrier}
+ */
+public record FlushScope(Supplier<SettingsInForce> settings, BooleanSupplier allKnowCacheFlushes, long timeoutNanos) {
+
+    boolean isRefused() {
+        return settings.get().get(Schema.REFUSE_FLUSH_ALL);
+    }
+
+    boolean onlyCaches() {
+        return settings.get().get(Schema.FLUSH_ONLY_CACHES);
+    }
+
+    /** Returns the command for each partition; empty if the nodes cannot flush their caches now. */
+    Optional<Encodable> command(boolean isOfOperator, long exptime) {
+        if (isOfOperator || !onlyCaches()) {
+            return Optional.of(out -> CommandWriter.flushAll(out, exptime));
+        }
+        CachePrefixes prefixes = settings.get().cached();
+        return prefixes.isEmpty() || !allKnowCacheFlushes.getAsBoolean()
+                ? Optional.empty()
+                : Optional.of(out -> CommandWriter.flushCache(out, exptime, prefixes.encode()));
+    }
+
+    /** Says why there is no {@link #command}. Restarts can bring {@code flush_only_caches} back without its prefixes. */
+    String obstacle() {
+        return "not applied: flush_all removes only cached items here, but "
+                + (settings.get().get(Schema.CACHE_PREFIXES).isEmpty()
+                        ? "no cache prefix is in force. Use \"ringleader apply\" with a file that has cache.prefixes"
+                        : "not all nodes run release 0.5.0 or later and have a cache prefix in common");
+    }
+}

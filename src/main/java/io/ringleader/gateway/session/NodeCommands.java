@@ -1,0 +1,52 @@
+package io.ringleader.gateway.session;
+
+import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.memcached.Administration;
+import io.ringleader.memcached.Reply;
+import io.ringleader.memcached.Request;
+import io.ringleader.net.Connection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The commands that only a node can execute, because they need its replicas or its files. The sessions of a proxy have
+ * no such object, and refuse these commands. All methods and callbacks run on the client loop.
+ */
+public interface NodeCommands {
+    /** The error of a proxy. */
+    String ONLY_AT_NODES = "this is a proxy. Send this command directly to a node: \"stats\" lists them as \"servers\"";
+
+    /** The error of a proxy for another proxy. */
+    String NO_CHAINS = "this is a proxy, too. Name only nodes in --servers";
+
+    /** Begins the list of {@code lru_crawler metadump}; empty while another list is being made. */
+    Optional<Dump> beginMetadump();
+
+    /** Begins the list of {@code stats cachedump}; empty while another list is being made. */
+    Optional<Dump> beginCachedump(long maxLines);
+
+    /** Begins to read the items of a partition; empty while too many backups are reading them. */
+    Optional<Dump> beginBackup(Administration.Backup backup);
+
+    /** Begins to send events to the connection. Returns false if there are too many watchers already. */
+    boolean addWatcher(Connection connection, Set<Administration.Topic> topics);
+
+    void removeWatcher(Connection connection);
+
+    /** Returns the reply of the request. If watchers want such requests, this reply also tells them the result. */
+    Reply watched(Request request, int session);
+
+    /** Returns the reply that {@link #watched} has wrapped, which tells the watchers nothing. */
+    Reply unwatched(Reply reply);
+
+    /** Changes the ring or the settings. If the order has a mistake, {@code refuse} receives a sentence that explains it. */
+    void changeRing(byte[] order, ResultHandler handler, Consumer<String> refuse);
+
+    /** Takes one step of {@code ringleader recover}. */
+    void recover(List<String> words, Consumer<byte[]> reply);
+
+    /** Makes the connection the link of a proxy in a later task, or passes the reason for a refusal to {@code refuse}. */
+    void acceptLink(Connection connection, int version, Consumer<String> refuse);
+}

@@ -1,0 +1,68 @@
+package io.ringleader.gateway.session;
+
+import static io.ringleader.invariant.Invariant.require;
+
+/**
+ * Holds the {@link InteractiveTransaction} of a connection between {@code begin} and {@code commit}. Meanwhile this
+ * transaction gets the plain commands, instead of the router.
+ */
+final class OpenTransaction {
+    private final SessionParts parts;
+    /** Null if no transaction is open. */
+    private InteractiveTransaction open;
+
+    OpenTransaction(SessionParts parts) {
+        this.parts = parts;
+    }
+
+    boolean isOpen() {
+        return open != null;
+    }
+
+    /** Returns the transaction that {@link #isOpen}. */
+    InteractiveTransaction get() {
+        return open;
+    }
+
+    /** Begins a transaction. Returns false if the node has too many open transactions. */
+    boolean begin() {
+        require(open == null, "a connection has at most one open transaction");
+        open = InteractiveTransaction.begin(parts);
+        return open != null;
+    }
+
+    /** Executes the commit or rollback with this number. */
+    void end(boolean commits, long number, InteractiveTransaction.End client) {
+        InteractiveTransaction ending = open;
+        open = null;
+        ending.end(commits, number, client);
+    }
+
+    boolean admit(Command next) {
+        return open.admit(next.length(), parts.step.isEmpty());
+    }
+
+    void add(Command command, long number) {
+        // Watchers see no command of a transaction, because the transaction may never take effect.
+        parts.node.ifPresent(commands -> command.replyWith(commands.unwatched(command.reply)));
+        open.command(command.array(), command.length(), number);
+        parts.queue.forgetBytes(command);
+    }
+
+    /** Executes the commands that wait in the transaction, if one is open. Returns whether a command was answered. */
+    boolean executeWaiting() {
+        if (open == null) {
+            return false;
+        }
+        if (parts.deadline.hasPassed(parts.services.clock().monotonicNanos())) {
+            open.giveUp(CommandDeadline.error(true));
+        }
+        return open.executeWaiting();
+    }
+
+    void forbidCommitIfError(Command answered) {
+        if (answered.error != null && open != null) {
+            open.forbidCommit(answered.error);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.ringleader.gateway.session;
+
+import io.ringleader.mark.Marks;
+import io.ringleader.store.command.Result;
+
+/**
+ * Sends the keys of a {@code gat} again whose values were longer than the {@link ValueLimit}. These keys had no effect. The
+ * other keys of the step have taken effect, and keep their results.
+ */
+final class RepeatedGats {
+    /** Gives a command to the router. */
+    interface Sender {
+        void send(Command command, long number, long nowNanos);
+    }
+
+    private final ClientServices services;
+    private final CommandQueue queue;
+    private final CurrentStep step;
+    private final Answers answers;
+    private final StepRoom room;
+    private final CommandDeadline deadline;
+    private final Cancellation cancellation;
+    private final Outcomes outcomes;
+    private final Sender sender;
+
+    /** Whether a key of the current step may be {@linkplain Command#isOverLimit over the limit}. */
+    private boolean hasOverLimit;
+
+    RepeatedGats(SessionParts parts, Sender sender) {
+        this.sender = sender;
+        services = parts.services;
+        queue = parts.queue;
+        step = parts.step;
+        answers = parts.answers;
+        room = parts.room;
+        deadline = parts.deadline;
+        cancellation = parts.cancellation;
+        outcomes = parts.outcomes;
+    }
+
+    /** Returns true if this is the final result of the write. Otherwise notes that the write must be sent again. */
+    boolean accept(Command write, byte[] results, int from, int to) {
+        if (results[from] == Result.OVER_LIMIT) {
+            Marks.reached("a gat is repeated without a limit");
+            write.onOverLimit();
+            hasOverLimit = true;
+            step.stopGrowing();
+            return false;
+        }
+        if (write.expectedBytes > 0) {
+            services.valueLimit().onResult(to - from);
+        }
+        return true;
+    }
+
+    boolean areDue() {
+        return hasOverLimit && !step.hasInFlight();
+    }
+
+    /**
+     * Sends the keys without a limit, in their order and as far as there is room for the largest values. Returns false if
+     * even the first key must wait.
+     */
+    boolean sendAgain() {
+        long nowNanos = services.clock().monotonicNanos();
+        boolean hasBegun = false;
+        for (long number = queue.head(); number < step.end() && queue.has(number); number++) {
+            Command write = queue.get(number);
+            if (write.type != Command.Type.PLAIN || !write.isOverLimit) {
+                continue;
+            }
+            write.expect(room.largestResult(write));
+            if (cancellation.hasGivenUp(number) || queue.skipsToEnd() || deadline.hasPassed(nowNanos)) {
+                write.limit(ValueLimit.NONE);
+                outcomes.fail(number, true, CommandDeadline.error(true), false);
+            } else if (answers.claimForReplies()
+                    && !services.stops().closeIfStopped(nowNanos)
+                    && room.claimExpected(write, number == queue.head())) {
+                write.limit(ValueLimit.NONE);
+                sender.send(write, number, nowNanos);
+            } else {
+                return hasBegun;
+            }
+            hasBegun = true;
+        }
+        hasOverLimit = false;
+        return true;
+    }
+}

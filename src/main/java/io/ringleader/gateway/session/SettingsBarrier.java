@@ -1,0 +1,63 @@
+package io.ringleader.gateway.session;
+
+import io.ringleader.config.ClusterRecord;
+import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.loop.Clock;
+import java.util.function.Consumer;
+
+/**
+ * Lets a {@code flush_all} wait until this node knows the settings of the cluster. Suppose the node was down or cut off while
+ * an operator applied {@code flush_only_caches}: with its stored settings, the node would remove all durable items.
+ *
+ * <p>This class reads a key in the partition whose log has the settings. The settings arrive before the result, because
+ * nodes send them after each change and first on each connection. Another partition would prove nothing: its whole quorum
+ * may have missed the change, for example if this node has its only replica.
+ */
+final class SettingsBarrier implements ResultHandler {
+    private static final long JOIN_PAUSE_NANOS = 20 * Clock.NANOS_PER_MILLI;
+
+    private final ClientServices services;
+    private final Runnable then;
+    private final Consumer<String> fail;
+    private final long deadlineNanos;
+
+    private SettingsBarrier(ClientServices services, Runnable then, Consumer<String> fail) {
+        this.services = services;
+        this.then = then;
+        this.fail = fail;
+        deadlineNanos =
+                services.clock().monotonicNanos() + services.flushScope().timeoutNanos();
+    }
+
+    /** @param fail receives the error for the client if the node cannot learn the settings in time */
+    static void await(ClientServices services, Runnable then, Consumer<String> fail) {
+        services.router().look(ClusterRecord.PARTITION, new SettingsBarrier(services, then, fail));
+    }
+
+    @Override
+    public void onResult(boolean write, long slot, byte[] results, int offset, int end) {
+        awaitJoin();
+    }
+
+    /** A proxy follows the rules of the leader, because a follower may have other protections in its file. */
+    @Override
+    public boolean needsLeader() {
+        return true;
+    }
+
+    /** A new node follows the settings only when it has written them to its disk. */
+    private void awaitJoin() {
+        if (services.flushScope().settings().get().hasJoined()) {
+            then.run();
+        } else if (services.clock().monotonicNanos() < deadlineNanos) {
+            services.loop().schedule(JOIN_PAUSE_NANOS, this::awaitJoin);
+        } else {
+            fail.accept("not applied: this node is new and does not belong to a cluster yet");
+        }
+    }
+
+    @Override
+    public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+        fail.accept(reason.replaceFirst("^not read", "not applied"));
+    }
+}

@@ -1,0 +1,372 @@
+package io.ringleader.gateway.session;
+
+import static io.ringleader.invariant.Invariant.expect;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.ringleader.budget.Budget;
+import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.memcached.Administration;
+import io.ringleader.memcached.Replies;
+import io.ringleader.memcached.StatsWriter;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.UnixTimes;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes the commands of one connection that are a step of their own: {@code flush_all}, {@code stats}, {@code begin},
+ * {@code commit}, {@code rollback}, lists, backups, {@code watch}, {@code shutdown}, recoveries, and changes of the ring. Such a
+ * command begins when all earlier replies were written, and later commands wait for its reply.
+ */
+final class SoloCommands {
+    private static final Logger log = LoggerFactory.getLogger(SoloCommands.class);
+    private static final byte[] FLUSHED = {Result.OK};
+
+    private final ClientServices services;
+    private final Optional<NodeCommands> node;
+    private final ClientConnection client;
+    private final CommandQueue queue;
+    private final CurrentStep step;
+    private final Answers answers;
+    private final Cancellation cancellation;
+    private final Outcomes outcomes;
+    private final Runnable wakeSession;
+    private final OpenTransaction transaction;
+    private final NodeQueries queries;
+
+    /** Null until the first solo command begins, and always in a proxy. */
+    private KeyListing listing;
+
+    private boolean hasBegunAny;
+    private boolean isWatching;
+    /** The hold that this client has begun last; 0 if the client has released it. */
+    private int holder;
+
+    SoloCommands(SessionParts parts, OpenTransaction transaction, NodeQueries queries) {
+        this.transaction = transaction;
+        this.queries = queries;
+        services = parts.services;
+        node = parts.node;
+        client = parts.client;
+        queue = parts.queue;
+        step = parts.step;
+        answers = parts.answers;
+        cancellation = parts.cancellation;
+        outcomes = parts.outcomes;
+        wakeSession = parts.wakeSession;
+    }
+
+    boolean hasBegunAny() {
+        return hasBegunAny;
+    }
+
+    boolean isListing() {
+        return listing != null && listing.isSending();
+    }
+
+    /** Sends the next piece of a list or a backup, if the client is reading one. */
+    void continueListing() {
+        if (listing != null) {
+            listing.sendNext();
+        }
+    }
+
+    boolean isWatching() {
+        return isWatching;
+    }
+
+    /** Returns whether the command may begin now. If so, it has room for its reply. */
+    boolean admit(Command next) {
+        return step.isEmpty() && answers.claimFor(next, Budget.ANY);
+    }
+
+    /**
+     * Executes a command. Between {@code begin} and {@code commit}, refuses {@code flush_all}, changes of the ring, and
+     * transactions in one request. These are the commands that have a {@link Command#reply}.
+     */
+    void begin(Command command, long number) {
+        expect(number == queue.head() && !step.hasInFlight(), "a solo command begins after all earlier commands");
+        step.stopGrowing();
+        hasBegunAny = true;
+        if (listing == null && node.isPresent()) {
+            listing = new KeyListing(services.loop(), node.get(), client.socket(), wakeSession);
+        }
+        expect(!isListing(), "a list ends before the next command begins");
+        if (transaction.isOpen() && command.reply != null) {
+            refuse(number, !command.reply.reportsFailures());
+        } else {
+            command.solo.accept(number);
+        }
+    }
+
+    /** Refuses a command that cannot be in a transaction. With noreply, only {@code commit} can report this error. */
+    private void refuse(long number, boolean noreply) {
+        if (noreply) {
+            transaction.get().forbidCommit(InteractiveTransaction.NOT_ALLOWED);
+        }
+        outcomes.setReply(number, noreply ? Command.NO_REPLY : InteractiveTransaction.NOT_ALLOWED);
+    }
+
+    void administer(Administration command, long number) {
+        Consumer<byte[]> reply = line -> outcomes.setReply(number, line);
+        if (command instanceof Administration.Transact transact) {
+            transact(transact, number);
+        } else if (transaction.isOpen()) {
+            closeIfLastCommand(command);
+            refuse(number, false);
+        } else if (node.isEmpty()) {
+            closeIfLastCommand(command);
+            reply.accept(refusalOfProxy(command));
+        } else if (command instanceof Administration.Link link) {
+            node.get().acceptLink(client.socket(), link.version(), reason -> {
+                closeIfLastCommand(command);
+                reply.accept(clientError(reason));
+            });
+        } else if (command instanceof Administration.ListKeys) {
+            listing.begin(reply);
+        } else if (command instanceof Administration.ListItems items) {
+            listing.beginCachedump(items.limit(), reply);
+        } else if (command instanceof Administration.Backup backup) {
+            listing.beginBackup(backup, reply);
+        } else if (command instanceof Administration.ForPartitions forPartitions) {
+            if (forPartitions instanceof Administration.Hold hold) {
+                holder = hold.millis() > 0 ? hold.holder() : 0;
+            }
+            services.transactions().askAll(forPartitions, reply);
+        } else if (command instanceof Administration.Recover recover) {
+            node.get().recover(recover.words(), reply);
+        } else if (command instanceof Administration.Watch watch) {
+            watch(watch, reply);
+        } else if (command instanceof Administration.Shutdown shutdown) {
+            shutdown(shutdown.hasValidMode(), reply);
+        } else {
+            throw new IllegalArgumentException(command + " is answered without the session.");
+        }
+    }
+
+    /** Called when a command is refused. The parser reads nothing behind {@code watch} and {@code proxy}. */
+    private void closeIfLastCommand(Administration command) {
+        if (command instanceof Administration.Watch || command instanceof Administration.Link) {
+            cancellation.giveUp();
+        }
+    }
+
+    /**
+     * A list of keys gets {@code ERROR}, because PHP's {@code getAllKeys} takes {@code CLIENT_ERROR} for an empty list, and
+     * aborts the process on {@code SERVER_ERROR}.
+     */
+    private static byte[] refusalOfProxy(Administration command) {
+        if (command instanceof Administration.ListKeys || command instanceof Administration.ListItems) {
+            return ("ERROR " + NodeCommands.ONLY_AT_NODES + "\r\n").getBytes(US_ASCII);
+        }
+        return clientError(
+                command instanceof Administration.Link ? NodeCommands.NO_CHAINS : NodeCommands.ONLY_AT_NODES);
+    }
+
+    private static byte[] clientError(String sentence) {
+        return ("CLIENT_ERROR " + sentence + "\r\n").getBytes(US_ASCII);
+    }
+
+    /**
+     * Ends what the solo commands of this client have begun: its watch, list, hold and transaction. Otherwise the hold of a
+     * killed backup would keep transactions waiting for seconds.
+     */
+    void onClosed() {
+        node.ifPresent(commands -> commands.removeWatcher(client.socket()));
+        if (listing != null) {
+            listing.end();
+        }
+        if (holder != 0) {
+            services.transactions().askAll(new Administration.Hold(holder, 0), ignored -> {});
+        }
+        if (transaction.isOpen()) {
+            transaction.get().drop();
+        }
+    }
+
+    void stats(String argument, StatsWriter writer, long number) {
+        queue.uncharge(queue.get(number)); // otherwise "stats memory" would never show a node at rest
+        queries.stats(argument, writer, reply -> onStats(number, reply));
+    }
+
+    /** Keeps the reply to {@code stats}. If the reply has no room, the command is executed again when there is room. */
+    private void onStats(long number, byte[] reply) {
+        if (!queue.has(number)) {
+            return;
+        }
+        Command command = queue.get(number);
+        if (answers.admit(command, reply.length, reply.length)) {
+            queue.setLine(command, reply);
+        } else {
+            command.expect(reply.length + reply.length / 8);
+            step.endAt(number);
+        }
+        wakeSession.run();
+    }
+
+    private void watch(Administration.Watch watch, Consumer<byte[]> reply) {
+        isWatching = node.orElseThrow().addWatcher(client.socket(), watch.topics());
+        if (!isWatching) {
+            cancellation.giveUp();
+        }
+        reply.accept(isWatching ? Replies.OK : Replies.TOO_MANY_WATCHERS);
+    }
+
+    private void shutdown(boolean hasValidMode, Consumer<byte[]> reply) {
+        if (services.shutdown().isEmpty() || !hasValidMode) {
+            reply.accept(services.shutdown().isEmpty() ? Replies.SHUTDOWN_REFUSED : Replies.BAD_SHUTDOWN_MODE);
+            return;
+        }
+        log.info("Shutting down, because {} asked for it.", client.socket().remoteAddress());
+        cancellation.giveUp();
+        reply.accept(Command.NO_REPLY);
+        services.shutdown().get().run();
+    }
+
+    void changeRing(long number) {
+        if (node.isEmpty()) {
+            outcomes.setMistake(number, NodeCommands.ONLY_AT_NODES);
+            return;
+        }
+        Command command = queue.get(number);
+        byte[] order = Arrays.copyOf(command.array(), command.length());
+        node.get()
+                .changeRing(
+                        order, outcomes.handlerOf(number, () -> {}), mistake -> outcomes.setMistake(number, mistake));
+    }
+
+    // ---- begin, commit and rollback
+
+    private void transact(Administration.Transact command, long number) {
+        boolean begins = command.verb() == Administration.Verb.BEGIN;
+        if (begins && transaction.isOpen()) {
+            refuse(number, command.noreply());
+        } else if (begins) {
+            boolean hasBegun = transaction.begin();
+            if (!hasBegun) {
+                cancellation.giveUp(); // commands that are already on their way would otherwise take effect one by one
+            }
+            reply(command, number, hasBegun ? InteractiveTransaction.BEGUN : InteractiveTransaction.TOO_MANY, false);
+        } else if (!transaction.isOpen()) {
+            reply(command, number, InteractiveTransaction.NONE, false);
+        } else {
+            transaction.end(
+                    command.verb() == Administration.Verb.COMMIT,
+                    number,
+                    (line, uncertain) -> reply(command, number, line, uncertain));
+        }
+    }
+
+    /**
+     * Answers {@code begin}, {@code commit} or {@code rollback}, and gives up in the same cases as {@link Outcomes#fail}.
+     */
+    private void reply(Administration.Transact command, long number, byte[] line, boolean uncertain) {
+        if (Arrays.equals(line, Replies.OUT_OF_MEMORY_STORING)) {
+            services.stats().onCommitWithoutMemory();
+        }
+        if ((command.noreply() && InteractiveTransaction.isError(line))
+                || (uncertain && cancellation.hasLaterCommands())) {
+            cancellation.giveUp();
+        }
+        outcomes.setReply(number, command.noreply() ? Command.NO_REPLY : line);
+    }
+
+    // ---- flush_all
+
+    void flushAll(long exptime, boolean isOfOperator, String user, long number) {
+        Runnable flush = () -> flushBySettings(exptime, isOfOperator, user, number);
+        if (isOfOperator && node.isEmpty()) {
+            outcomes.setMistake(number, NodeCommands.ONLY_AT_NODES);
+        } else if (isOfOperator) {
+            flush.run();
+        } else {
+            SettingsBarrier.await(services, flush, reason -> outcomes.fail(number, true, reason, false));
+        }
+    }
+
+    private void flushBySettings(long exptime, boolean isOfOperator, String user, long number) {
+        if (!isOfOperator && services.flushScope().isRefused()) {
+            outcomes.setMistake(number, "flush_all not allowed");
+            return;
+        }
+        log.info(
+                "flush_all{}{} by {}{}",
+                exptime == 0 ? "" : " " + exptime,
+                services.flushScope().onlyCaches() && !isOfOperator ? " of the caches" : "",
+                client.socket().remoteAddress(),
+                user.isEmpty() ? "" : ", user " + user);
+        // A Unix time in the past flushes immediately, too. So decide here, for all partitions, whether there is a
+        // delay.
+        long delay = UnixTimes.toDuration(exptime, services.clock().wallMillis());
+        Encodable command = services.flushScope().command(isOfOperator, delay).orElse(null);
+        if (command == null) {
+            outcomes.fail(number, true, services.flushScope().obstacle(), false);
+            return;
+        }
+        ByteWriter encoded = new ByteWriter();
+        command.encode(encoded);
+        int partitions = services.router().partitions();
+        Flush flush = new Flush(partitions, number);
+        if (partitions > 1 && delay <= 0) {
+            services.transactions().holds.flushAll(command, encoded.length(), flush, number);
+            return;
+        }
+        for (int each = 0; each < partitions; each++) {
+            services.router().ask(each, true, command, encoded.length(), 0, flush, 0);
+        }
+    }
+
+    /** Makes one reply of the results of all partitions. If only some partitions fail, the error says how many. */
+    private final class Flush implements ResultHandler {
+        private final int partitions;
+        private final long number;
+        private int done;
+        private int failed;
+        private String failure;
+        private boolean isUncertain;
+
+        Flush(int partitions, long number) {
+            this.partitions = partitions;
+            this.number = number;
+        }
+
+        @Override
+        public void onResult(boolean write, long slot, byte[] results, int offset, int end) {
+            done++;
+            finishIfComplete();
+        }
+
+        @Override
+        public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+            failure = failed == 0 || (uncertain && !isUncertain) ? reason : failure;
+            isUncertain |= uncertain;
+            failed++;
+            finishIfComplete();
+        }
+
+        private void finishIfComplete() {
+            expect(done + failed <= partitions, "each partition answers a flush once");
+            if (done + failed < partitions) {
+                return;
+            }
+            if (failed == 0) {
+                outcomes.setResult(number, FLUSHED);
+            } else if (done > 0) {
+                String partly = "outcome unknown, " + done + " of " + partitions + " partitions have done it: ";
+                outcomes.fail(number, true, partly + failure, true);
+            } else {
+                outcomes.fail(number, true, failure, isUncertain);
+            }
+        }
+
+        @Override
+        public boolean hasGivenUp(long slot) {
+            return cancellation.hasGivenUp(number);
+        }
+    }
+}

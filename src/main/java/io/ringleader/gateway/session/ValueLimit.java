@@ -1,0 +1,39 @@
+package io.ringleader.gateway.session;
+
+import io.ringleader.mark.Marks;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The limit that a node sends with a write that returns a value, such as {@code gat}. The session and the batch then
+ * need room only for this limit, and not for the largest possible value. If the value is longer, the write has no
+ * effect, and the session repeats it without a limit.
+ *
+ * <p>The limit follows the values that such writes have returned recently, so few writes go through the log twice.
+ */
+public final class ValueLimit {
+
+    static final int NONE = Integer.MAX_VALUE;
+
+    private static final int LEAST_BYTES = 2 << 10;
+
+    /** With each result, the limit falls by this share of itself. */
+    private static final int DECAY = 16;
+
+    private final BooleanSupplier isUnderstood;
+    private int recentBytes;
+
+    public ValueLimit(BooleanSupplier isUnderstood) {
+        this.isUnderstood = isUnderstood;
+    }
+
+    /** Returns {@link #NONE} while some node runs an older release. */
+    int bytes() {
+        return isUnderstood.getAsBoolean()
+                ? Math.max(Marks.size("bytes of the least limit of a gat", 1, LEAST_BYTES), recentBytes)
+                : NONE;
+    }
+
+    void onResult(int resultBytes) {
+        recentBytes = (int) Math.min(NONE, Math.max(2L * resultBytes, recentBytes - recentBytes / DECAY));
+    }
+}

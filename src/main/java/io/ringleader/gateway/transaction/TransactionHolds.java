@@ -1,0 +1,320 @@
+package io.ringleader.gateway.transaction;
+
+import static io.ringleader.invariant.Invariant.expect;
+
+import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.gateway.routing.Router;
+import io.ringleader.loop.Clock;
+import io.ringleader.mark.Marks;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.command.TransactionCommands;
+import io.ringleader.store.command.Vote;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Prevents new transactions for a short time. Backups, {@code flush_all} and gets of several keys need this. The node
+ * sends a <em>hold</em> to the partitions. A partition that has applied a hold refuses new transactions until the hold
+ * is released or its time is over. Meanwhile the coordinators of these transactions try again and again.
+ */
+public final class TransactionHolds {
+    private static final long COMMAND_BYTES = 16;
+    /**
+     * How long to wait until the prepared transactions in a held partition have ended. This is short, because new
+     * transactions have to wait meanwhile.
+     */
+    private static final long MAX_WAIT_NANOS = 1_000_000_000L;
+    /**
+     * The hold of a {@code flush_all} ends after this time at the latest. The time is long enough for an election. If a
+     * partition has no majority for longer, transactions in the other partitions no longer wait for its flush.
+     */
+    private static final int FLUSH_MILLIS = 2_000;
+    /** How many holds of this node's clients may be in force at the same time. A backup needs one. */
+    private static final int CLIENT_HOLDS_MAX = 100;
+
+    /** After a hold, transactions may run for this many times its length before this node begins the next hold. */
+    private static final int TURN_HOLDS = 3;
+
+    private static final long TURN_MAX_NANOS = 1_000_000_000L;
+
+    /** When the hold of a client begins, and when its time is over. */
+    private record Span(long beginNanos, long endNanos) {}
+
+    private static final byte[] OK = {Result.OK};
+    private static final String NOT_HELD = "outcome unknown, part of a transaction may be left:"
+            + " the flush took longer than transactions could be kept out";
+
+    private final Router router;
+    private final Coordinator coordinator;
+    private final Clock clock;
+    /**
+     * The holder of all {@linkplain #pause pauses}. No node releases a pause, but a partition remembers only the newest
+     * hold of each holder. If each pause had a new holder, partitions without transactions would remember more and more
+     * holds.
+     */
+    private final int pauseHolder;
+    /** When a get may pause transactions again. */
+    private long nextPauseNanos = Long.MIN_VALUE;
+    /** When the next hold of a client may begin. */
+    private long nextHoldNanos = Long.MIN_VALUE;
+    /** By holder: the holds of clients. A hold stays here until it is released. */
+    private final Map<Integer, Span> ofClients = new HashMap<>();
+
+    public TransactionHolds(Router router, Coordinator coordinator, Clock clock) {
+        this.router = router;
+        this.coordinator = coordinator;
+        this.clock = clock;
+        pauseHolder = coordinator.newHolder();
+    }
+
+    /**
+     * Prevents new transactions in these partitions for {@code millis}, so that a get can read all its keys before
+     * another transaction changes them. After a pause, this method does nothing for three times the length of the
+     * pause. So this node pauses transactions for at most a quarter of the time.
+     */
+    public void pause(Set<Integer> partitions, int millis) {
+        long nowNanos = clock.monotonicNanos();
+        if (nowNanos >= nextPauseNanos) {
+            nextPauseNanos = nowNanos + (1 + TURN_HOLDS) * Clock.NANOS_PER_MILLI * millis;
+            partitions.forEach(partition -> hold(partition, pauseHolder, millis, ResultHandler.IGNORE));
+        }
+    }
+
+    /** Returns whether a get or a {@code flush_all} could have sent this hold. A backup has a lower holder. */
+    public static boolean isOfSession(long holder, long millis) {
+        return holder >= Coordinator.HOLDERS && millis <= FLUSH_MILLIS;
+    }
+
+    private void hold(int partition, int holder, int millis, ResultHandler handler) {
+        router.askTransaction(
+                partition, out -> TransactionCommands.hold(out, holder, millis), COMMAND_BYTES, 0, handler, partition);
+    }
+
+    /**
+     * Begins the hold of a client in all partitions, or releases it if {@code millis} is 0. A new hold waits until the
+     * transactions have had their turn after the last hold. Suppose one backup directly follows another: otherwise a
+     * transaction that needs several attempts would wait for both backups.
+     *
+     * @param onDone see {@link #askAll}
+     */
+    public void holdAll(int holder, int millis, Consumer<Optional<String>> onDone) {
+        Encodable command = out -> TransactionCommands.hold(out, holder, millis);
+        long nowNanos = clock.monotonicNanos();
+        Span earlier = ofClients.remove(holder);
+        if (millis == 0) {
+            if (earlier != null) {
+                giveTurnAfter(earlier, nowNanos);
+            }
+            askAll(command, onDone);
+        } else if (makeRoomForHold(nowNanos)) {
+            long beginNanos = earlier == null ? Math.max(nowNanos, nextHoldNanos) : nowNanos;
+            ofClients.put(holder, new Span(beginNanos, beginNanos + Clock.NANOS_PER_MILLI * millis));
+            expect(ofClients.size() <= CLIENT_HOLDS_MAX, "the holds of clients are limited");
+            coordinator.after(beginNanos - nowNanos, () -> {
+                if (ofClients.containsKey(holder)) {
+                    askAll(command, onDone);
+                } else {
+                    onDone.accept(Optional.of("the hold was released before it began"));
+                }
+            });
+        } else {
+            onDone.accept(Optional.of("too many backups hold transactions, try again later"));
+        }
+    }
+
+    private void giveTurnAfter(Span released, long nowNanos) {
+        long endNanos = Math.min(nowNanos, released.endNanos);
+        long turnNanos = Math.min(TURN_HOLDS * (endNanos - released.beginNanos), TURN_MAX_NANOS);
+        nextHoldNanos = Math.max(nextHoldNanos, endNanos + turnNanos);
+    }
+
+    /**
+     * Returns false if {@link #CLIENT_HOLDS_MAX} other holds are in force.
+     *
+     * <p>Suppose there are already {@link #CLIENT_HOLDS_MAX} holds, but the time of one of them is over. Then this node
+     * releases the old hold and admits the new one. Otherwise the partitions would remember the old hold until the next
+     * transaction begins. If a client sent "backup hold 1 1", "backup hold 2 1" and so on, and there were no
+     * transactions, the holds would fill the memory of all replicas.
+     */
+    private boolean makeRoomForHold(long nowNanos) {
+        if (ofClients.size() == Marks.size("holds of clients", 4, CLIENT_HOLDS_MAX)) {
+            Map.Entry<Integer, Span> first =
+                    Collections.min(ofClients.entrySet(), Comparator.comparingLong(each -> each.getValue().endNanos));
+            if (first.getValue().endNanos > nowNanos) {
+                return false;
+            }
+            int expired = first.getKey();
+            ofClients.remove(expired);
+            askAll(out -> TransactionCommands.hold(out, expired, 0), ignored -> {});
+        }
+        return true;
+    }
+
+    /**
+     * Sends a command to all partitions. For example, a backup sends a hold, which prevents new transactions, and later
+     * releases the hold.
+     *
+     * <p>A backup must contain each transaction completely or not at all. So the backup first sends a hold to all
+     * partitions and gets OK. While the hold is in force, the backup captures each partition. Then it releases the hold
+     * and gets OK again. The first OK says that no partition had a prepared transaction. The second OK says that no
+     * partition has prepared a transaction since then. So each transaction in the backup was committed before the first
+     * OK, and is in the captures of all its partitions. This does not depend on clocks: if a hold has ended too early,
+     * the second reply is a failure.
+     *
+     * @param onDone receives the reason of a failure; empty if there was none
+     */
+    public void askAll(Encodable command, Consumer<Optional<String>> onDone) {
+        Poll poll = new Poll(command, onDone);
+        for (int partition = 0; partition < router.partitions(); partition++) {
+            poll.ask(partition);
+        }
+    }
+
+    private final class Poll implements ResultHandler {
+        private final Encodable command;
+        private final Consumer<Optional<String>> onDone;
+        private final long beganNanos = clock.monotonicNanos();
+        private int missing = router.partitions();
+        private Optional<String> failure = Optional.empty();
+
+        Poll(Encodable command, Consumer<Optional<String>> onDone) {
+            this.command = command;
+            this.onDone = onDone;
+        }
+
+        void ask(int partition) {
+            router.askTransaction(partition, command, COMMAND_BYTES, 0, this, partition);
+        }
+
+        @Override
+        public void onResult(boolean write, long partition, byte[] results, int offset, int end) {
+            byte vote = ResultReader.first(results, offset, end).vote();
+            boolean isLate = clock.monotonicNanos() - beganNanos > MAX_WAIT_NANOS;
+            if (vote == Vote.BUSY && failure.isEmpty() && !isLate) {
+                coordinator.soon(() -> ask((int) partition)); // a prepared transaction usually ends very soon
+                return;
+            }
+            if (vote == Vote.BUSY) {
+                failure = Optional.of("a transaction in partition " + partition + " has not ended");
+            } else if (vote != Vote.YES) {
+                failure = Optional.of("transactions were not held until now in partition " + partition);
+            }
+            answered();
+        }
+
+        @Override
+        public void onFailure(boolean write, long partition, String reason, boolean uncertain) {
+            failure = Optional.of(reason);
+            answered();
+        }
+
+        private void answered() {
+            expect(missing > 0, "each partition answers a hold once");
+            missing--;
+            if (missing == 0) {
+                onDone.accept(failure);
+            }
+        }
+    }
+
+    /**
+     * Empties all partitions so that no part of a transaction is left. For each partition, this node first sends a
+     * hold, which prevents new transactions, and then the flush. The flush waits until the transactions that are
+     * prepared in the partition have ended. When all partitions are flushed, this node releases the holds.
+     *
+     * <p>Suppose a transaction sets a and b, which lie in two partitions. If both partitions have prepared the
+     * transaction before their holds, it ends before both flushes. Otherwise one partition refuses the transaction, and
+     * its coordinator tries again after the flush.
+     *
+     * <p>If a hold has ended too early, a transaction may have begun between two flushes, so the client gets an error.
+     * This node must not simply flush again. Suppose another client does not find k after the first flush, and stores
+     * it again: the second flush would remove the new k, although only one {@code flush_all} was sent.
+     *
+     * @param command flushes one partition at once
+     * @param client gets a result or a failure for each partition
+     */
+    public void flushAll(Encodable command, long commandBytes, ResultHandler client, long slot) {
+        Flush flush = new Flush(command, commandBytes, client, slot);
+        for (int partition = 0; partition < router.partitions(); partition++) {
+            hold(partition, flush.holder, FLUSH_MILLIS, flush);
+        }
+    }
+
+    private final class Flush implements ResultHandler {
+        /** The slot of a flush command. The slot of a hold is the number of its partition. */
+        private static final long FLUSHING = -1;
+
+        private final int holder = coordinator.newHolder();
+        private final Encodable command;
+        private final long commandBytes;
+        private final ResultHandler client;
+        private final long clientSlot;
+        private int missing = router.partitions();
+        private int failed;
+
+        Flush(Encodable command, long commandBytes, ResultHandler client, long clientSlot) {
+            this.command = command;
+            this.commandBytes = commandBytes;
+            this.client = client;
+            this.clientSlot = clientSlot;
+        }
+
+        @Override
+        public void onResult(boolean write, long slot, byte[] results, int offset, int end) {
+            if (slot == FLUSHING) {
+                answered();
+            } else {
+                router.ask((int) slot, true, command, commandBytes, 0, this, FLUSHING);
+            }
+        }
+
+        @Override
+        public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+            failed++;
+            boolean mayBeFlushed = slot == FLUSHING && uncertain;
+            String why = reason.substring(reason.indexOf(": "));
+            client.onFailure(true, clientSlot, mayBeFlushed ? reason : "not applied" + why, mayBeFlushed);
+            answered();
+        }
+
+        private void answered() {
+            expect(missing > 0, "each partition answers a flush once");
+            missing--;
+            if (missing == 0) {
+                Encodable release = out -> TransactionCommands.hold(out, holder, 0);
+                if (failed == 0) {
+                    askAll(release, failure -> answer(failure.isPresent()));
+                } else {
+                    answer(false); // the client has to repeat the command anyway
+                    askAll(release, ignored -> {});
+                }
+            }
+        }
+
+        /**
+         * Sends the client one result for each partition that was flushed. If a hold has ended too early,
+         * each result is an error.
+         */
+        private void answer(boolean holdEndedEarly) {
+            for (int flushed = router.partitions() - failed; flushed > 0; flushed--) {
+                if (!holdEndedEarly) {
+                    client.onResult(true, clientSlot, OK, 0, OK.length);
+                } else {
+                    client.onFailure(true, clientSlot, NOT_HELD, true);
+                }
+            }
+        }
+
+        @Override
+        public boolean hasGivenUp(long slot) {
+            return client.hasGivenUp(clientSlot);
+        }
+    }
+}

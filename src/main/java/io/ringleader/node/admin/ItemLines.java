@@ -1,0 +1,84 @@
+package io.ringleader.node.admin;
+
+import io.ringleader.store.Item;
+import io.ringleader.store.command.ByteWriter;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Writes lines about items, in the formats of memcached's {@code lru_crawler metadump}, {@code stats cachedump} and
+ * {@code watch}.
+ */
+final class ItemLines {
+    private static final byte[] HEX = "0123456789ABCDEF".getBytes(StandardCharsets.US_ASCII);
+    private static final long MILLIS_PER_SECOND = 1000;
+
+    private ItemLines() {}
+
+    /**
+     * Writes the line of {@code lru_crawler metadump} for one item. The line ends in a space and a newline. In
+     * memcached, the fields {@code la} and {@code fetch} describe the accesses to the item. Here, only the store thread
+     * may read this information, but this method runs on another thread. So {@code la} is always 0, and {@code fetch}
+     * is always {@code no}.
+     */
+    static boolean metadump(Item item, long expiresAtMillis, ByteWriter out) {
+        text("key=", out);
+        key(item.data(), item.keyOffset(), item.valueOffset(), out);
+        long exp = expiresAtMillis == Item.NEVER ? -1 : expiresAtMillis / MILLIS_PER_SECOND;
+        text(
+                " exp=" + exp + " la=0 cas=" + Long.toUnsignedString(item.cas()) + " fetch=no cls=1 size="
+                        + item.sizeBytes() + " flags=" + Integer.toUnsignedString(item.clientFlags()) + " \n",
+                out);
+        return true;
+    }
+
+    /**
+     * Writes the line of {@code stats cachedump} for one item: the key, the length of the value, and when the item
+     * expires (0 is never). If the key contains blanks or control characters, this method writes nothing and returns
+     * false, because a client could not parse the line.
+     */
+    static boolean cachedump(Item item, long expiresAtMillis, ByteWriter out) {
+        for (int i = item.keyOffset(); i < item.valueOffset(); i++) {
+            int b = item.data()[i] & 0xff;
+            if (b <= ' ' || b == 0x7f) {
+                return false;
+            }
+        }
+        long expiresAtSeconds = expiresAtMillis == Item.NEVER ? 0 : expiresAtMillis / MILLIS_PER_SECOND;
+        text("ITEM ", out);
+        out.putBytes(item.data(), item.keyOffset(), item.keyLength());
+        text(" [" + item.valueLength() + " b; " + expiresAtSeconds + " s]\r\n", out);
+        return true;
+    }
+
+    /**
+     * Writes the key as in a URL: all bytes except letters, digits and {@code -._~} become a percent sign and two
+     * hexadecimal digits.
+     */
+    static void key(byte[] bytes, int from, int to, ByteWriter out) {
+        for (int i = from; i < to; i++) {
+            int b = bytes[i] & 0xff;
+            if (isPlain(b)) {
+                out.putByte(b);
+            } else {
+                out.putByte('%');
+                out.putByte(HEX[b >> 4]);
+                out.putByte(HEX[b & 0xf]);
+            }
+        }
+    }
+
+    private static boolean isPlain(int b) {
+        return (b >= 'a' && b <= 'z')
+                || (b >= 'A' && b <= 'Z')
+                || (b >= '0' && b <= '9')
+                || b == '-'
+                || b == '.'
+                || b == '_'
+                || b == '~';
+    }
+
+    static void text(String text, ByteWriter out) {
+        byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
+        out.putBytes(bytes, 0, bytes.length);
+    }
+}

@@ -1,0 +1,74 @@
+package io.ringleader.node.admin;
+
+import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.gateway.session.Dump;
+import io.ringleader.gateway.session.NodeCommands;
+import io.ringleader.memcached.Administration;
+import io.ringleader.memcached.Reply;
+import io.ringleader.memcached.Request;
+import io.ringleader.net.Connection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Passes each of the {@link NodeCommands} to the part of the node that executes it. */
+public record NodeAdmin(
+        KeyDumps dumps, Watchers watchers, RingOrders ringOrders, RecoveryOrders recoveryOrders, Links links)
+        implements NodeCommands {
+
+    /** See {@link NodeCommands#acceptLink}. */
+    public interface Links {
+        void accept(Connection connection, int version, Consumer<String> refuse);
+    }
+
+    @Override
+    public Optional<Dump> beginMetadump() {
+        return dumps.begin(ItemLines::metadump, Long.MAX_VALUE);
+    }
+
+    @Override
+    public Optional<Dump> beginCachedump(long maxLines) {
+        return dumps.begin(ItemLines::cachedump, maxLines);
+    }
+
+    @Override
+    public Optional<Dump> beginBackup(Administration.Backup backup) {
+        return dumps.backupOf(backup);
+    }
+
+    @Override
+    public boolean addWatcher(Connection connection, Set<Administration.Topic> topics) {
+        return watchers.add(connection, topics);
+    }
+
+    @Override
+    public void removeWatcher(Connection connection) {
+        watchers.remove(connection);
+    }
+
+    @Override
+    public Reply watched(Request request, int session) {
+        return watchers.watched(request, session);
+    }
+
+    @Override
+    public Reply unwatched(Reply reply) {
+        return Watchers.unwatched(reply);
+    }
+
+    @Override
+    public void changeRing(byte[] order, ResultHandler handler, Consumer<String> refuse) {
+        ringOrders.begin(order, handler, refuse);
+    }
+
+    @Override
+    public void recover(List<String> words, Consumer<byte[]> reply) {
+        recoveryOrders.begin(words, reply);
+    }
+
+    @Override
+    public void acceptLink(Connection connection, int version, Consumer<String> refuse) {
+        links.accept(connection, version, refuse);
+    }
+}

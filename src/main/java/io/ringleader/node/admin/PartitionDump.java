@@ -1,0 +1,178 @@
+package io.ringleader.node.admin;
+
+import io.ringleader.gateway.session.Dump;
+import io.ringleader.loop.Loop;
+import io.ringleader.mark.Marks;
+import io.ringleader.memcached.Administration;
+import io.ringleader.memcached.Replies;
+import io.ringleader.node.apply.StoreHost;
+import io.ringleader.store.CaptureItems;
+import io.ringleader.store.Item;
+import io.ringleader.store.ItemRecord;
+import io.ringleader.store.KeyRecord;
+import io.ringleader.store.SnapshotCapture;
+import io.ringleader.store.command.ByteWriter;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Sends all items of one partition for a backup, as they were when the backup requested them. The items are sent in
+ * pieces: the next piece is made only when the client has read the previous piece. Items that are overwritten in the
+ * meantime stay in memory until the last piece was made.
+ */
+final class PartitionDump implements Dump {
+    private static final byte[] NOTHING = {};
+    private static final int PIECE_BYTES = 256 << 10;
+
+    private final int partition;
+    private final int holder;
+    private final boolean hasCasIds;
+    private final boolean onlyKeys;
+    private final boolean isOfState;
+    private final Administration.Cached cached;
+    private final StoreHost store;
+    private final Loop clientLoop;
+    private final Loop snapshotLoop;
+    private final Runnable onEnd;
+
+    // Only the snapshot loop uses these fields.
+    private SnapshotCapture capture;
+    private CaptureItems items;
+    private StatePieces state;
+    private boolean ended;
+    private boolean lacksMemory;
+
+    /** @param onEnd called on the client loop when the backup needs no more items */
+    PartitionDump(Administration.Backup backup, StoreHost store, Loop clientLoop, Loop snapshotLoop, Runnable onEnd) {
+        partition = backup.partition();
+        holder = backup.holder();
+        hasCasIds = backup.hasCasIds();
+        onlyKeys = backup.onlyKeys();
+        isOfState = backup.isOfState();
+        cached = backup.cached();
+        this.store = store;
+        this.clientLoop = clientLoop;
+        this.snapshotLoop = snapshotLoop;
+        this.onEnd = onEnd;
+    }
+
+    /**
+     * Makes the next piece. The first piece is a line that describes the partition. The items of the partition are
+     * captured before this line is sent. So the backup contains no writes that begin after the client has received the
+     * line.
+     */
+    @Override
+    public void next(Taker taker) {
+        snapshotLoop.execute(() -> {
+            if (lacksMemory) {
+                pass(taker, NOTHING, NO_MEMORY);
+            } else if (state != null) {
+                byte[] piece = state.next(pieceBytes());
+                pass(taker, piece, piece.length == 0 ? Replies.END : null);
+            } else if (capture != null) {
+                writePiece(taker);
+            } else {
+                store.captureAfter(
+                        partition - 1,
+                        (found, captured) -> snapshotLoop.execute(() -> begin(found, captured, taker)),
+                        cached == Administration.Cached.NEEDED ? null : () -> snapshotLoop.execute(this::omitCached),
+                        () -> snapshotLoop.execute(this::endForMemory));
+            }
+        });
+    }
+
+    private void omitCached() {
+        if (capture != null && capture.hasCache()) {
+            capture.omitCached();
+        }
+    }
+
+    private void endForMemory() {
+        lacksMemory = capture != null;
+        release();
+    }
+
+    /** Releases the capture and forgets it, so that the memory of old versions is free. */
+    private void release() {
+        if (capture != null) {
+            capture.release();
+            capture = null;
+            items = null;
+            state = null;
+        }
+    }
+
+    private void begin(int found, SnapshotCapture captured, Taker taker) {
+        boolean isHere = captured != null && found == partition;
+        // Before a backup requests partitions, it sends each partition a hold, which prevents new transactions. A
+        // replica that has applied the hold has also applied all writes that were acknowledged before the hold. A
+        // replica without the hold may lack some of these writes, so the backup must not use it. The backup must not
+        // use a replica, either, if the replica does not know yet how the last transactions have ended.
+        boolean isHeld = isHere && (isOfState || captured.isHeldBy(holder));
+        if (captured != null && (ended || !isHeld)) {
+            captured.release();
+        }
+        if (!isHere) {
+            pass(taker, NOTHING, line("SERVER_ERROR this node has no replica of partition " + partition));
+        } else if (!isHeld) {
+            pass(taker, NOTHING, line("SERVER_ERROR transactions are not held in partition " + partition));
+        } else if (!ended && isOfState) {
+            capture = captured;
+            state = new StatePieces(captured.encoder());
+            pass(taker, line("STATE " + store.times.aheadOfWallMillis(partition)), null);
+        } else if (!ended) {
+            capture = captured;
+            if (cached == Administration.Cached.OMITTED) {
+                omitCached();
+            }
+            // CaptureItems skips the items that had expired at the time of the capture or at the given time. Pass 0, so
+            // that only the time of the capture matters.
+            items = new CaptureItems(captured, 0);
+            String first = "PARTITION " + partition + " " + captured.appliedIndex() + " " + captured.itemCount();
+            pass(taker, line(first + (hasCasIds ? " " + captured.lastCas() : "")), null);
+        }
+    }
+
+    private static byte[] line(String text) {
+        return (text + "\r\n").getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private void pass(Taker taker, byte[] piece, byte[] end) {
+        clientLoop.execute(() -> taker.accept(piece, end));
+    }
+
+    private static int pieceBytes() {
+        return Marks.size("bytes of a piece of a backup", 64, PIECE_BYTES);
+    }
+
+    private void writePiece(Taker taker) {
+        ByteWriter records = new ByteWriter();
+        long aheadMillis = store.times.aheadOfWallMillis(partition);
+        Item item = null;
+        while (records.length() < pieceBytes() && (item = items.next()) != null) {
+            if (onlyKeys) {
+                KeyRecord.write(item, aheadMillis, records);
+            } else {
+                ItemRecord.write(item, aheadMillis, records);
+            }
+        }
+        ByteWriter out = new ByteWriter(records.length() + 32);
+        if (records.length() > 0) {
+            ItemLines.text("ITEMS " + records.length() + "\r\n", out);
+            out.putBytes(records.array(), 0, records.length());
+            ItemLines.text("\r\n", out);
+        }
+        if (item == null && capture.omitsCached()) {
+            ItemLines.text("OMITTED\r\n", out);
+        }
+        pass(taker, out.toByteArray(), item == null ? Replies.END : null);
+    }
+
+    @Override
+    public void end() {
+        onEnd.run();
+        snapshotLoop.execute(() -> {
+            ended = true;
+            release();
+        });
+    }
+}

@@ -1,0 +1,187 @@
+package io.ringleader.node.admin;
+
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ClusterRecord;
+import io.ringleader.config.ClusterSettings;
+import io.ringleader.config.NodeStart;
+import io.ringleader.config.RingOrder;
+import io.ringleader.config.RingRecord;
+import io.ringleader.config.SettingsOrder;
+import io.ringleader.gateway.routing.Readiness;
+import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.gateway.routing.Router;
+import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
+import io.ringleader.net.peer.Feature;
+import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.cluster.RecordProposal;
+import io.ringleader.store.ResultWriter;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Result;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Changes the ring or the settings of the cluster when an operator sends a {@link RingOrder} or a {@link SettingsOrder}.
+ * This class checks the order, and {@linkplain RecordProposal proposes} the new record.
+ */
+public final class RingOrders {
+    /** After a lost proposal, an order waits this long for the record that has won. */
+    private static final long PAUSE_NANOS = 200 * Clock.NANOS_PER_MILLI;
+
+    /** {@code apply} sends the settings directly after the ring, which a slow disk may still be writing. */
+    private static final int ATTEMPTS = 15;
+
+    private final int self;
+    private final ClusterConfig config;
+    private final ClusterEntry entry;
+    private final Function<RingRecord, List<Integer>> unableToRead;
+    private final Supplier<List<NodeStart>> lastStarts;
+    private final Readiness readiness;
+    private final Router router;
+    private final Loop loop;
+
+    /** @param unableToRead returns the nodes whose release may be too old for a ring */
+    public RingOrders(
+            int self,
+            ClusterConfig config,
+            ClusterEntry entry,
+            Function<RingRecord, List<Integer>> unableToRead,
+            Supplier<List<NodeStart>> lastStarts,
+            Readiness readiness,
+            Router router,
+            Loop loop) {
+        this.self = self;
+        this.config = config;
+        this.entry = entry;
+        this.unableToRead = unableToRead;
+        this.lastStarts = lastStarts;
+        this.readiness = readiness;
+        this.router = router;
+        this.loop = loop;
+    }
+
+    /** Carries out the order. If the order has a mistake, {@code refuse} receives a sentence that explains it. */
+    void begin(byte[] order, ResultHandler handler, Consumer<String> refuse) {
+        attempt(order, handler, refuse, ATTEMPTS);
+    }
+
+    private void attempt(byte[] order, ResultHandler handler, Consumer<String> refuse, int attempts) {
+        Optional<ClusterRecord> now = entry.kept();
+        Optional<ClusterRecord> next;
+        try {
+            next = now.map(read(order));
+        } catch (IllegalArgumentException e) {
+            refuse.accept(e.getMessage());
+            return;
+        }
+        if (next.isEmpty()) {
+            handler.onFailure(true, 0, "this node is new and does not belong to a cluster yet", false);
+        } else if (next.equals(now)) {
+            reportStored(handler); // the operator repeats the order, perhaps because the first reply was lost
+        } else {
+            new RecordProposal() {
+                @Override
+                public void onDecided(boolean isStored) {
+                    if (isStored) {
+                        reportStored(handler);
+                    } else if (attempts > 1) { // for example, the cluster has just ended a transition
+                        loop.schedule(PAUSE_NANOS, () -> attempt(order, handler, refuse, attempts - 1));
+                    } else {
+                        refuse.accept(
+                                "somebody else has changed the ring or the settings at the same time. Look at them with"
+                                        + " \"ringleader ring\"");
+                    }
+                }
+
+                @Override
+                public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+                    handler.onFailure(true, 0, reason, uncertain);
+                }
+            }.submit(next.get(), router);
+        }
+    }
+
+    /**
+     * Returns the change that the order makes to the record in force.
+     *
+     * @throws IllegalArgumentException if the order has a mistake. The change may throw it, too
+     */
+    private UnaryOperator<ClusterRecord> read(byte[] order) {
+        Optional<SettingsOrder> settings = SettingsOrder.read(order, config.name(), config.peerSecrets());
+        if (settings.isPresent()) {
+            return now -> now.with(changed(now.settings().orOfFile(config.settings()), settings.get()));
+        }
+        RingRecord ring = RingOrder.read(order, config.name(), config.peerSecrets());
+        return now -> {
+            Optional<String> mistake = mistake(now.ring(), ring);
+            if (mistake.isPresent()) {
+                throw new IllegalArgumentException(mistake.get());
+            }
+            return now.with(ring);
+        };
+    }
+
+    private ClusterSettings changed(ClusterSettings now, SettingsOrder order) {
+        boolean isOld = order.replaced() < now.appliedIn();
+        if (!entry.version().allKnow(Feature.SETTINGS)) {
+            throw new IllegalArgumentException(
+                    "the settings can change only when all nodes run release 0.5.0 or later");
+        } else if (isOld && now.differencesTo(order.wanted()).isEmpty()) {
+            return now; // a repeated order must not overrule the nodes that have started since its first copy
+        } else if (isOld || order.replaced() > now.version()) {
+            throw new IllegalArgumentException("the order replaces settings " + order.replaced() + ", but node " + self
+                    + " has settings " + now.version() + ". Look at them with \"ringleader plan\"");
+        }
+        // A record with processes shows that all nodes are new, even if this node has not learned their version yet.
+        if (entry.version().allKnow(Feature.PROTECTING_RESTARTS)
+                || !now.startedBefore().isEmpty()) {
+            return now.afterApply(order.wanted(), lastStarts.get());
+        }
+        return entry.version().allKnow(Feature.REPLACED_SETTINGS)
+                ? now.applied(order.wanted(), NodeStart.filesOf(lastStarts.get()))
+                : now.applied(order.wanted());
+    }
+
+    /** Returns why the ring {@code next} cannot replace the ring that is in force now; empty if it can. */
+    private Optional<String> mistake(RingRecord now, RingRecord next) {
+        if (next.partitions() != now.partitions()) {
+            return Optional.of("the cluster has " + now.partitions() + " partitions and cannot have "
+                    + next.partitions() + ": their number is fixed when a cluster is created");
+        }
+        Optional<String> versionMistake = now.versionMistake(next);
+        if (versionMistake.isPresent()) {
+            return versionMistake;
+        }
+        List<Integer> members = now.nodeIds();
+        for (RingRecord.Member node : next.nodes()) {
+            boolean isReached = node.id() == self || readiness.reaches(node.id());
+            if (!members.contains(node.id()) && !isReached) {
+                return Optional.of("node " + node.id() + " (" + node.peer()
+                        + ") is new and does not answer. Start it first, with the new file");
+            }
+        }
+        List<Integer> older = unableToRead.apply(next);
+        return older.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the placement " + next.layout().word() + " needs release 0.3.0 on all nodes, but nodes "
+                        + older
+                        + " have an earlier release, or node " + self
+                        + " has never reached them. Upgrade or remove them first");
+    }
+
+    /**
+     * Reports the result of a successful append, because the operator sends the order as an append. The partition
+     * itself answers with {@link Result#STORED}, and not all client protocols can write this result as the reply to an
+     * append.
+     */
+    private static void reportStored(ResultHandler handler) {
+        ByteWriter result = new ByteWriter();
+        ResultWriter.stored(result);
+        handler.onResult(true, 0, result.array(), 0, result.length());
+    }
+}

@@ -1,0 +1,62 @@
+package io.ringleader.gateway.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.config.HostPort;
+import io.ringleader.config.ProxyTicket;
+import io.ringleader.config.RingRecord;
+import io.ringleader.it.KeptBytes;
+import io.ringleader.recovery.RecoveryId;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CachePrefixes;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Nodes of later releases must still understand the proxies of this release. */
+class LinkBytesTest {
+    static List<LinkMessage> messages() {
+        ProxyTicket ticket = new ProxyTicket(65_000, 7, List.of("ab".repeat(ProxyTicket.PROOF_BYTES)));
+        HostPort client = HostPort.of("a:1");
+        NodeDescription node = new NodeDescription(
+                1,
+                new NodeDescription.Origin(2, new RecoveryId(3, 4), true),
+                new RingRecord(
+                        5,
+                        6,
+                        1,
+                        7,
+                        1.0,
+                        List.of(new RingRecord.Member(1, client, HostPort.of("a:2"), Optional.empty()))),
+                Map.of(1, client),
+                List.of(8),
+                new NodeDescription.Rules(
+                        9, true, false, true, true, false, new CachePrefixes(List.of("p"), List.of("ps"))),
+                new NodeDescription.Sizes(10, 11, 12, 13, 14, 15));
+        BitSet ids = BitSet.valueOf(new long[] {0x105});
+        return List.of(
+                new LinkMessage.Borrow(ids),
+                new LinkMessage.Identify(ticket),
+                new LinkMessage.Described(node),
+                new LinkMessage.UsedIds(ids),
+                new LinkMessage.Lent(ticket),
+                new LinkMessage.Welcome(ticket),
+                new LinkMessage.Revoked("why"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("messages")
+    void aMessageHasItsKeptBytes(LinkMessage message) {
+        ByteWriter out = new ByteWriter();
+        LinkCodec.write(out, message);
+        KeptBytes.assertKept("link 1 " + message.getClass().getSimpleName(), out.toByteArray());
+        ByteBuffer in = ByteBuffer.wrap(out.toByteArray());
+        boolean isOfProxy = message instanceof LinkMessage.Borrow || message instanceof LinkMessage.Identify;
+        assertThat(isOfProxy ? LinkCodec.readOfProxy(0, in) : LinkCodec.readOfNode(1, in))
+                .isEqualTo(message);
+    }
+}
