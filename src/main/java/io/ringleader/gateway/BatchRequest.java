@@ -8,9 +8,10 @@ import java.util.SplittableRandom;
  * A batch of writes to replicate, or of reads to serve. A router sends the batch to the leader of a partition, or to a
  * replica that can serve the reads.
  *
- * @param from the node that sends the request
+ * @param from the node or proxy that sends the request
  * @param id unique among all requests of that node, even across its restarts
- * @param bytes for writes, a whole {@link CommandBatch}; for reads, commands without a header. Never modified
+ * @param bytes for writes, a whole {@link CommandBatch}; for reads, commands without a header. Only the {@code BatchCheck} of a link
+ *     changes them, before a replica sees them
  * @param mayDefer whether the replica may {@linkplain Result#DEFERRED defer} single reads. Only within one node
  */
 public record BatchRequest(

@@ -35,9 +35,9 @@ final class ClusterView {
 
     /**
      * Follows the rules of this node, whatever their version. The proxy calls this method for each result of partition 0, whose
-     * log has the settings. A node sends its rules before each result, and each {@code flush_all} first reads partition 0. So
-     * a flush obeys the rules that are in force. Versions alone would not do. Suppose an operator allows {@code flush_all},
-     * regrets the flush, and puts a snapshot back: now the lower version is in force.
+     * log has the settings. A node sends changed rules before any later result, and each {@code flush_all} first reads partition 0. So
+     * a flush obeys the rules that are in force. Versions alone would not do. Suppose an operator allows {@code flush_all}, and then
+     * reverts the node to a snapshot: now the lower version is in force.
      */
     void useRulesOf(NodeDescription node) {
         if (!node.rules().equals(rules())) {

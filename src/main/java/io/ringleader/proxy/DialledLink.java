@@ -24,7 +24,8 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
     private static final int LINE_MAX_BYTES = 512;
 
     /**
-     * The time for each step of the greeting. Suppose the address leads to another proxy, which is not ready: its error, which says
+     * Each step of the greeting may take 7 s, which is longer than the default command timeout.
+     * Suppose the address leads to another proxy, which is not ready: its error, which says
      * that it is no node, comes only after the command timeout.
      */
     private static final int GREETING_TICKS = 70;

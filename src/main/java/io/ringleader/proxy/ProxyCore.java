@@ -102,7 +102,9 @@ final class ProxyCore implements NodeQueries {
     }
 
     private static GatewayLimits limits(ProxyOptions options, NodeDescription.Sizes ofNode) {
-        // A router counts the values of sets as results, too. Nodes cut a batch whose real results may be too large.
+        // A router counts the values of sets as results, too, so the limit of the node would make batches of sets
+        // small.
+        // A higher limit is safe, because nodes cut a batch whose real results may be too large.
         long resultMaxBytes = Math.max(ofNode.resultMaxBytes(), Math.min(ofNode.itemMaxBytes(), BATCH_BYTES));
         return new GatewayLimits(
                 ofNode.commandTimeoutMillis(),

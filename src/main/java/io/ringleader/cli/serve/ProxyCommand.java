@@ -55,7 +55,7 @@ public final class ProxyCommand extends Subcommand {
             names = "--zone",
             paramLabel = "NAME",
             description =
-                    "Read at the replicas in this zone, instead of the leaders. This needs nodes of release 0.9.0 or later.")
+                    "Read at the replicas in this zone, instead of the leaders. Nodes before release 0.9.0 may refuse this.")
     private Optional<String> zone = Optional.empty();
 
     @Option(

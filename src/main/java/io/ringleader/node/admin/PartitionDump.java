@@ -71,6 +71,7 @@ final class PartitionDump implements Dump {
             } else if (capture != null) {
                 writePiece(taker);
             } else {
+                // The store captures its next partition, so begin checks that this node has the wanted partition.
                 store.captureAfter(
                         partition - 1,
                         (found, captured) -> snapshotLoop.execute(() -> begin(found, captured, taker)),

@@ -130,6 +130,7 @@ final class IdLender {
             hearsUntilTick = ticks + 2 * ANNOUNCE_TICKS;
             pool.onUse(inUse.ids());
         } else if (message instanceof IdMessage.Borrow borrow && hasBeenLenderFor(DIRECT_NANOS)) {
+            // A new leader waits, because the proxy may be about to ask it directly, and would then take two ids.
             take(borrow.usedElsewhere()).ifPresent(id -> {
                 IdMessage lent = new IdMessage.Lent(borrow.link(), id, pool.nextIncarnation(leadingTerm));
                 bridge.run(own -> own.sendToNode(node, lent));

@@ -28,8 +28,8 @@ import java.util.function.IntPredicate;
  * have found them. Then the leader proposes an empty batch 8, which replaces these results:
  *
  * <ul>
- *   <li>The proxy no longer needs the results, because the commands of batch 7 have timed out.
- *   <li>A late copy of batch 7 is stale, and has no effect.
+ *   <li>A late copy of batch 7 is stale, and has no effect. Normally its commands have timed out by now. If a client still waits,
+ *       it learns that the outcome is unknown.
  *   <li>If the proxy lives and sends its own batch 8, the partition takes this batch for a copy, and answers no command. The
  *       proxy then sends the commands again as batch 9.
  * </ul>
