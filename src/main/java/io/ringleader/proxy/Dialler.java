@@ -56,6 +56,10 @@ final class Dialler {
 
         String failure = "no answer yet";
         boolean isRefused;
+
+        /** How many attempts since the last failure have led to a node that already had a link. */
+        int duplicates;
+
         Optional<Logins.Login> refusedLogin = Optional.empty();
 
         Target(HostPort address) {
@@ -114,7 +118,7 @@ final class Dialler {
     }
 
     /**
-     * Returns how many addresses have refused their latest attempt. An address that is no longer wanted does not count, because
+     * Returns how many addresses refuse this proxy. An address that is no longer wanted does not count, because
      * no later attempt would correct its refusal.
      */
     int refusals() {
@@ -238,13 +242,17 @@ final class Dialler {
         Target target = targets.get(link.address);
         target.node = node;
         target.endedNanos = env.clock().monotonicNanos();
-        target.isRefused = false;
         target.refusedLogin = Optional.empty();
         link.sentLogin().ifPresent(logins::onAccepted);
         if (byNode.putIfAbsent(node, link) != null) {
+            // Suppose one node behind a balancer refuses this proxy. The answers of the other nodes must not hide that,
+            // so the refusal counts until the balancer has had two rounds without one.
+            target.duplicates++;
+            target.isRefused &= target.duplicates <= 2 * byNode.size();
             link.close("node " + node + " has another link");
             return false;
         }
+        target.isRefused = false;
         restartSearches();
         log.info(
                 "Connected to node {} of the cluster {} at {}{}",
@@ -265,10 +273,13 @@ final class Dialler {
     boolean remove(DialledLink link, String reason) {
         Target target = targets.get(link.address);
         target.failure = reason;
+        boolean isRefusal = link.failedWith(Greeting.Failure.REFUSED) || link.failedWith(Greeting.Failure.WRONG_LOGIN);
         if (link == target.link) {
             target.endedNanos = env.clock().monotonicNanos();
-            target.isRefused =
-                    link.failedWith(Greeting.Failure.REFUSED) || link.failedWith(Greeting.Failure.WRONG_LOGIN);
+            if (link.node() == null || !byNode.containsKey(target.node)) {
+                target.isRefused = isRefusal;
+                target.duplicates = 0;
+            }
         }
         if (link.failedWith(Greeting.Failure.WRONG_LOGIN)) {
             target.refusedLogin = link.sentLogin();
@@ -282,7 +293,7 @@ final class Dialler {
         // Reasons that differ only in numbers or in the user count as one, so that a long file of users cannot flood
         // the log.
         String kind = link.address + reason.replaceAll("\\d+|\".*\"", "");
-        boolean matters = target.isRefused || !byNode.containsKey(target.node);
+        boolean matters = isRefusal || !byNode.containsKey(target.node);
         if (wasAdopted || (matters && logLimiter.tryAcquire(kind, env.clock().monotonicNanos()))) {
             log.warn("No link to {}: {}", link.address, reason);
         }

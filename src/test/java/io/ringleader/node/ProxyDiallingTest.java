@@ -301,6 +301,27 @@ class ProxyDiallingTest {
     }
 
     @Test
+    void aRefusalBehindABalancerCountsWithoutGapsUntilTheNodeIsGone() {
+        OneThreadCluster cluster = withUserShop(18);
+        SimBalancer balancer = new SimBalancer(cluster, 1, 1, 2, 3);
+        SimProxy proxy = new SimProxy(
+                cluster, 1, List.of(balancer.address), Map.of("shop", "apple"), ProxyOptions::withOnlyServers);
+        awaitLinks(cluster, proxy, 3, 5_000);
+        cluster.configure(2, cluster.options().changed(options -> options.passwords = Map.of("shop", "pear")));
+        cluster.kill(2);
+        cluster.start(2);
+        cluster.runUntil(() -> proxy.proxy.facts().refusedLinks() == 1, 20_000, "node 2 refuses");
+        int connections = balancer.connections;
+        while (balancer.connections < connections + 3) {
+            cluster.runMillis(50);
+            assertThat(proxy.proxy.facts().refusedLinks()).isOne();
+        }
+
+        balancer.leadTo(1, 3);
+        cluster.runUntil(() -> proxy.proxy.facts().refusedLinks() == 0, 200_000, "the refusal is forgotten");
+    }
+
+    @Test
     void aNodeThatIsCutOffFromItsPeersIsNoRefusal() {
         OneThreadCluster cluster = allowing(17);
         SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
