@@ -76,7 +76,7 @@ final class Dialler {
     private final ProxyEnvironment env;
     private final DialledLink.Listener listener;
     private final Logins logins;
-    private final ByteWriter scratch = new ByteWriter();
+    private final ByteWriter scratch = ByteWriter.keeping(1 << 20);
     private final LogLimiter logLimiter = new LogLimiter(LOG_NANOS);
     private final Map<HostPort, Target> targets = new LinkedHashMap<>();
     private final List<Target> seeds;
