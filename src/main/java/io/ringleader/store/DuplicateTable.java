@@ -40,6 +40,9 @@ public final class DuplicateTable {
     /** See {@link ProxyState#resultBytes}. */
     private long freeableBytes;
 
+    /** See {@link ProxyState#smallResultBytes}. */
+    private long smallBytes;
+
     private long heapBytes;
 
     /** Returns the remembered results if this is the last batch of the channel; otherwise null. */
@@ -68,6 +71,7 @@ public final class DuplicateTable {
         newest.merge(ChannelIds.senderOf(lastBatch.channelId()), lastBatch, (a, b) -> isNewer(a, b) ? a : b);
         heapBytes += heapOf(lastBatch) - (last == null ? 0 : heapOf(last));
         freeableBytes += ProxyState.freeableBytes(lastBatch) - (last == null ? 0 : ProxyState.freeableBytes(last));
+        smallBytes += ProxyState.smallBytes(lastBatch) - (last == null ? 0 : ProxyState.smallBytes(last));
     }
 
     private static boolean isNewer(LastBatch a, LastBatch b) {
@@ -93,6 +97,10 @@ public final class DuplicateTable {
 
     long heapBytes() {
         return heapBytes;
+    }
+
+    long smallBytes() {
+        return smallBytes;
     }
 
     long freeableBytes() {

@@ -12,6 +12,9 @@ public final class ProxyState {
     /** Results up to this size stay until the next batch of their channel, because freeing them is not worth an entry. */
     static final int KEPT_RESULT_BYTES = 64;
 
+    /** Results up to this size count as small. They have room for a value of 4 KiB, with its key. */
+    private static final int SMALL_RESULT_BYTES = 5 << 10;
+
     /** About how much heap the last batch of a channel takes without its results. */
     static final int ENTRY_BYTES = 128;
 
@@ -39,6 +42,15 @@ public final class ProxyState {
     static long freeableBytes(LastBatch batch) {
         boolean isOfProxy = ChannelIds.mayBeProxy(ChannelIds.nodeOf(batch.channelId()));
         return isOfProxy && batch.results().length > KEPT_RESULT_BYTES ? Regions.of(batch.results().length) : 0;
+    }
+
+    static long smallBytes(LastBatch batch) {
+        return batch.results().length <= SMALL_RESULT_BYTES ? freeableBytes(batch) : 0;
+    }
+
+    /** Returns the part of {@link #resultBytes} that batches with small results take. */
+    public long smallResultBytes() {
+        return duplicates.smallBytes();
     }
 
     /** Returns how much heap the remembered results take that can become free. */

@@ -16,7 +16,7 @@ import io.ringleader.store.command.CommandReader;
  *   <li>Above the limit, a command has no room if it may return a large value. All other commands go on, so the large values
  *       of a dead proxy do not delay them.
  *   <li>Above twice the limit, a batch has room for only a KiB of results. Otherwise long batches of small commands could fill
- *       the heap.
+ *       the heap. But its first command may still return a small value, until such small results alone exceed the limit.
  * </ul>
  */
 final class ResultLimit {
@@ -33,6 +33,7 @@ final class ResultLimit {
     private final long limitBytes;
 
     private volatile long measuredBytes;
+    private volatile long measuredSmallBytes;
     private volatile boolean isMeasuring;
 
     ResultLimit(Loop storeLoop, StoreHost stores, long limitBytes) {
@@ -53,7 +54,8 @@ final class ResultLimit {
         for (int count = 0; command.next(); count++) {
             long valueBytes = BatchCheck.returnsValue(command) ? command.valueLimit() : 0;
             roomBytes -= BatchCheck.RESULT_BYTES + command.keyLength() + valueBytes;
-            if (valueBytes > SMALL_VALUE_BYTES || roomBytes < 0) {
+            boolean hasRoom = roomBytes >= 0 || (count == 0 && measuredSmallBytes <= limitBytes);
+            if (valueBytes > SMALL_VALUE_BYTES || !hasRoom) {
                 return write.cutAfter(count, end);
             }
             end = command.position();
@@ -75,10 +77,13 @@ final class ResultLimit {
 
     private void measure() {
         long bytes = 0;
+        long smallBytes = 0;
         for (PartitionStore store : stores.stores()) {
             bytes += store.memory().ofProxies().resultBytes();
+            smallBytes += store.memory().ofProxies().smallResultBytes();
         }
         measuredBytes = bytes;
+        measuredSmallBytes = smallBytes;
         if (bytes > limitBytes) {
             storeLoop.schedule(FULL_NANOS, this::measure);
         } else {

@@ -147,8 +147,7 @@ final class TransactionLimit {
             }
             LockedKeys keys = LockedKeys.of(entry);
             // Replicas serve waiting reads only between two log entries. Suppose each batch of a proxy unlocks a key
-            // and locks
-            // it again: no read would ever find the key free.
+            // and locks it again: no read would ever find the key free.
             if (!Collections.disjoint(unlocked, keys.changed())) {
                 return Verdict.CUT;
             }

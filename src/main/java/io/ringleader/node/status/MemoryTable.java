@@ -30,7 +30,7 @@ final class MemoryTable {
                         "results",
                         stores.rememberedBytes(),
                         channels * GatewayLimits.ofNode(parts.config()).resultMaxBytes()
-                                + (parts.config().get(Schema.ALLOW_PROXIES) ? 2 * limits.proxyStateMaxBytes() : 0)));
+                                + (parts.config().get(Schema.ALLOW_PROXIES) ? 3 * limits.proxyStateMaxBytes() : 0)));
         Stream<NodeFacts.Queue> ofBudgets = ledger.budgets().stream()
                 .map(budget -> new NodeFacts.Queue(budget.size().name(), budget.usedBytes(), budget.limitBytes()));
         return Stream.concat(ofStores, ofBudgets).toList();

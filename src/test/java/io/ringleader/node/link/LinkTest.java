@@ -2,6 +2,7 @@ package io.ringleader.node.link;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.ringleader.config.ProxyTicket;
 import io.ringleader.gateway.BatchResult;
@@ -234,6 +235,47 @@ class LinkTest {
         assertThat(cluster.nowMillis() - beganMillis).isLessThan(200);
     }
 
+    private Encodable gatUpTo(int valueBytes) {
+        return out -> {
+            CommandWriter.limit(out, valueBytes);
+            gat.encode(out);
+        };
+    }
+
+    /** Lets each channel of this many new proxies send one batch with these commands. */
+    private void leaveResults(int proxies, List<Encodable> commands) {
+        for (int proxy = 0; proxy < proxies; proxy++) {
+            ManualLink each = ManualLink.identified(cluster);
+            for (int channel = 0; channel < ChannelIds.CHANNELS; channel++) {
+                each.ask(each.writes(0, channel, commands));
+            }
+        }
+    }
+
+    private void leaveOverTwiceTheLimitOfResults() {
+        cluster.set(1, name, "v".repeat(2_000));
+        leaveResults(5, Collections.nCopies(12, gatUpTo(2_000)));
+    }
+
+    @Test
+    void twiceTheLimitOfResultsDoesNotDelayOneSmallResult() {
+        TextClient client = new SimProxy(cluster, 1).awaitReady().client();
+        leaveOverTwiceTheLimitOfResults();
+        long beganMillis = cluster.nowMillis();
+        assertThat(client.ask("gat 0 missing")).isEqualTo("END");
+        assertThat(cluster.nowMillis() - beganMillis).isLessThan(200);
+    }
+
+    @Test
+    void singleSmallResultsStopAtTheirOwnLimit() {
+        leaveOverTwiceTheLimitOfResults();
+        long beforeBytes = memory("results_bytes");
+        cluster.set(1, name, "v".repeat(4_000));
+        leaveResults(20, List.of(gatUpTo(4_000)));
+        long limitBytes = cluster.config().limits().proxyStateMaxBytes();
+        assertThat(memory("results_bytes") - beforeBytes).isCloseTo(limitBytes, withinPercentage(20));
+    }
+
     @Test
     void aBatchWithoutRoomIsNotRepeatedThroughTheLog() {
         TextClient client = new SimProxy(cluster, 1).awaitReady().client();
@@ -258,17 +300,7 @@ class LinkTest {
 
     @Test
     void manySmallResultsAreLimitedToo() {
-        cluster.set(1, name, "v".repeat(2_000));
-        Encodable smallGat = out -> {
-            CommandWriter.limit(out, 2_000);
-            gat.encode(out);
-        };
-        for (int proxy = 0; proxy < 5; proxy++) {
-            ManualLink each = ManualLink.identified(cluster);
-            for (int channel = 0; channel < ChannelIds.CHANNELS; channel++) {
-                each.ask(each.writes(0, channel, Collections.nCopies(12, smallGat)));
-            }
-        }
+        leaveOverTwiceTheLimitOfResults();
         long limitBytes = cluster.config().limits().proxyStateMaxBytes();
         assertThat(memory("results_bytes")).isBetween(2 * limitBytes, 2 * limitBytes + (80 << 10));
         assertThat(link.ask(link.writes(0, 0, Collections.nCopies(200, touch))).answered())
