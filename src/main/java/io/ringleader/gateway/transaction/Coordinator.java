@@ -149,6 +149,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
         TransactionAttempt attempt;
         int attempts;
+        /** See {@link TransactionAttempt#loseInterest}. */
+        boolean hasWithdrawn;
         /** How many attempts have not finished. They all refer to the plan. */
         int unfinishedAttempts;
         /**
@@ -611,7 +613,11 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         audit(queues::areCounted, "the counters of the queues equal a recount");
         long nowNanos = clock.monotonicNanos();
         for (TransactionAttempt attempt : List.copyOf(unfinished.values())) {
-            attempt.loseInterest(nowNanos, settings.voteWaitNanos);
+            Transaction transaction = ofAttempts.get(attempt.id.number());
+            if (transaction != null
+                    && attempt.loseInterest(nowNanos, settings.voteWaitNanos, transaction.hasWithdrawn)) {
+                transaction.hasWithdrawn = true;
+            }
         }
         for (Transaction transaction : List.copyOf(transactions)) {
             transaction.leaveQueuesIfStuck(nowNanos);

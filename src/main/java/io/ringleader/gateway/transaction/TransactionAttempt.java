@@ -364,29 +364,35 @@ final class TransactionAttempt implements ResultHandler {
      * withdrawn if another node has already asked for the outcome.
      *
      * <p>If the first vote was slow, the coordinator waits that much longer, because all disks may be slow. But plain
-     * commands wait for the keys, so it adds at most half of their maximum wait.
+     * commands wait for the keys, so it adds at most half of their maximum wait. After a withdrawal, later attempts add all
+     * of this time. Suppose the leader of partition 1 is near, and a round trip to partition 2 takes two seconds: each attempt
+     * would otherwise be withdrawn.
+     *
+     * @param hasWithdrawn whether the transaction has withdrawn a vote before
+     * @return whether this call has withdrawn a vote
      */
-    void loseInterest(long nowNanos, long voteWaitNanos) {
+    boolean loseInterest(long nowNanos, long voteWaitNanos, boolean hasWithdrawn) {
         if (told != Outcome.OPEN || partitions.length == 1) {
-            return;
+            return false;
         }
         for (int i = 0; i < partitions.length; i++) {
             if (opInFlight[i] == NONE && prepareSent[i]) {
                 if (withdrawAtNanos.isEmpty()) {
                     long mostNanos = coordinator.lockWaitMillis() * Clock.NANOS_PER_MILLI / 2;
-                    withdrawAtNanos =
-                            OptionalLong.of(nowNanos + voteWaitNanos + Math.min(mostNanos, nowNanos - beganNanos));
+                    long moreNanos = hasWithdrawn ? mostNanos : Math.min(mostNanos, nowNanos - beganNanos);
+                    withdrawAtNanos = OptionalLong.of(nowNanos + voteWaitNanos + moreNanos);
                 }
                 if (nowNanos < withdrawAtNanos.getAsLong()) {
-                    return;
+                    return false;
                 }
                 withdrawAtNanos = OptionalLong.of(nowNanos + voteWaitNanos);
                 Marks.reached("a coordinator withdraws a transaction that waits too long");
                 ballot.ask(i);
                 send(i, Op.WITHDRAW);
-                return;
+                return true;
             }
         }
+        return false;
     }
 
     /**

@@ -106,6 +106,17 @@ class TransactionAttemptTest {
     }
 
     @Test
+    void afterAWithdrawalTheNextAttemptWaitsLongerButNotAsLongAsPlainCommandsDo() {
+        endByOthers(Vote.BUSY);
+        side.world.runMillis(LONGEST_PAUSE_MILLIS);
+        side.vote(side.next(), Vote.YES);
+        side.world.runMillis(2 * ClientSide.ATTEMPT_MILLIS);
+        assertThat(side.asked).noneMatch(each -> each.op() == Op.WITHDRAW);
+        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 2 - 2 * ClientSide.ATTEMPT_MILLIS);
+        assertThat(side.asked).anyMatch(each -> each.op() == Op.WITHDRAW);
+    }
+
+    @Test
     void aTransactionThatOthersMayHaveCommittedIsNotTriedAgain() {
         endByOthers(Vote.YES);
         assertThat(client.heard()).startsWith("SERVER_ERROR outcome unknown");
