@@ -275,7 +275,7 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
         if (!isClosed) {
             isClosed = true;
             isReached = false;
-            // A node's port for peers closes the connection without a word, and so does a tunnel to a dead node.
+            // Both a node's port for peers and a tunnel to a dead node close the connection without an answer.
             boolean isMute = connection != null && !hasAnswered && !isDead();
             listener.onClosed(
                     this,

@@ -98,7 +98,7 @@ public final class Proxies {
                 .toList();
     }
 
-    /** Returns the started proxies, except those that a leader may have fenced off, and that exit at their next transaction. */
+    /** Returns the started proxies, without the proxies that a leader may have fenced off. */
     public List<Integer> dependable() {
         return started().stream()
                 .filter(proxy -> !fenceable.contains(get(proxy).proxy.facts().incarnation()))
