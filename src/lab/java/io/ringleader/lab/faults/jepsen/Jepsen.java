@@ -136,19 +136,20 @@ public final class Jepsen {
 
     private int run() throws IOException, InterruptedException {
         List<Combination> combinations = combinations();
-        long fitting = Math.max(1, settings.time().dividedBy(ATTACKS_MIN.plus(AROUND)));
-        if (fitting < combinations.size()) {
-            System.out.println("The time is enough for " + fitting + " of " + combinations.size() + " pairs.");
-            combinations = combinations.subList(0, (int) fitting);
-        }
-        Duration attacks = settings.time().dividedBy(combinations.size()).minus(AROUND);
-        if (attacks.compareTo(ATTACKS_MIN) < 0) {
-            attacks = ATTACKS_MIN;
+        Duration share = settings.time().dividedBy(combinations.size()).minus(AROUND);
+        boolean allFit = share.compareTo(ATTACKS_MIN) >= 0;
+        Duration attacks = allFit ? share : ATTACKS_MIN;
+        if (!allFit) {
+            System.out.println("The time may be too short for all pairs. No run begins after it is over.");
         }
         System.out.println(combinations.size() + " runs, each with attacks for " + attacks.toSeconds() + " s, seed "
                 + settings.seed() + (settings.mutant().isEmpty() ? "" : ", with the mutant " + settings.mutant()));
+        long endNanos = System.nanoTime() + settings.time().toNanos();
         int number = 0;
         for (Combination each : combinations) {
+            if (!allFit && number > 0 && System.nanoTime() - endNanos >= 0) {
+                break;
+            }
             number++;
             Mode reads = inTurn(settings.reads(), number);
             Plan plan = new Plan(
@@ -195,6 +196,7 @@ public final class Jepsen {
                 """
                 **Of %d runs, %d were valid, %d invalid and %d undecided.**
                 They had %,d operations and %d faults, with %d workloads and %d nemeses.
+                In %d runs, the clients used proxies.
                 The commit was %s, and the machine had %s:
 
                     %s ARGS='--seed %d%s%s --write'
@@ -210,6 +212,7 @@ public final class Jepsen {
                         .map(each -> each.plan().nemesis().name())
                         .distinct()
                         .count(),
+                results.stream().filter(each -> each.plan().proxies() > 0).count(),
                 Version.commit(),
                 ManualPage.machine(),
                 command,
