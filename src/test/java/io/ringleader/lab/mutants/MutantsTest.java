@@ -45,6 +45,18 @@ class MutantsTest {
         }
     }
 
+    /** Only the world FIGURE_8 reaches term 5. */
+    @Tag("long")
+    @Test
+    void theModelCheckerFindsFigure8() throws IOException {
+        Mutant.named("entry-of-an-old-term-committed-by-counting").compile(ChangedClasses.CLASS_PATH, directory);
+
+        try (ChangedClasses classes = ChangedClasses.of(directory)) {
+            assertThatThrownBy(() -> classes.run("lab.modelcheck.ModelCheckerTest#noStateBreaksAProperty"))
+                    .hasMessageContaining("Leader Completeness: node 3 leads term 5 without 2@2");
+        }
+    }
+
     @Tag("long")
     @ParameterizedTest
     @MethodSource("faults")
