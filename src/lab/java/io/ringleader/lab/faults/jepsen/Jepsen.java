@@ -140,7 +140,7 @@ public final class Jepsen {
         boolean allFit = share.compareTo(ATTACKS_MIN) >= 0;
         Duration attacks = allFit ? share : ATTACKS_MIN;
         if (!allFit) {
-            System.out.println("The time may be too short for all pairs. No run begins after it is over.");
+            System.out.println("MINUTES may be too short for all of these runs. No run begins after that time:");
         }
         System.out.println(combinations.size() + " runs, each with attacks for " + attacks.toSeconds() + " s, seed "
                 + settings.seed() + (settings.mutant().isEmpty() ? "" : ", with the mutant " + settings.mutant()));
