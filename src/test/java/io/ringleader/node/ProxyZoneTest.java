@@ -65,7 +65,7 @@ class ProxyZoneTest {
         cluster.world().clogLink(through.host, SimCluster.host(node), 100);
         long millis = cluster.millisOf(() -> assertThat(reader.value(key)).isNotNull());
         cluster.runMillis(100);
-        return millis > 50;
+        return millis > 20;
     }
 
     private long servedFollowing(int node) {
@@ -118,14 +118,14 @@ class ProxyZoneTest {
     @CsvSource({
         "INDEX, kill, 50",
         "INDEX, stop, 50",
-        "INDEX, restart, 250",
+        "INDEX, restart, 60",
         "INDEX, kill the leader, 250",
-        "INDEX, pause, 250",
-        "INDEX, cut from the leader, 250",
+        "INDEX, pause, 60",
+        "INDEX, cut from the leader, 60",
         "LOCAL, kill, 500",
         "LOCAL, pause, 2500",
         "LEASE, kill, 50",
-        "LEASE, pause, 250"
+        "LEASE, pause, 60"
     })
     void commandsWaitBrieflyWhileTheNodeInTheZoneFails(Mode reads, String fault, long maxMillis) {
         start(reads);
@@ -154,7 +154,7 @@ class ProxyZoneTest {
     /** The node still answers pings, so only the reads show that it cannot serve. */
     @ParameterizedTest
     @CsvSource({"INDEX, store", "LOCAL, store", "INDEX, links"})
-    void onlyOneReadWaitsForANodeThatHangsOrLagsAndLaterReadsReturnToIt(Mode reads, String what) {
+    void fewReadsWaitBrieflyForANodeThatHangsOrLagsAndLaterReadsReturnToIt(Mode reads, String what) {
         start(reads);
         List<String> keys = IntStream.range(0, PARTITIONS)
                 .filter(partition -> cluster.leaderOf(partition) == leader)
@@ -173,10 +173,38 @@ class ProxyZoneTest {
                     cluster.millisOf(() -> assertThat(client.ask("get " + next)).isEqualTo("END")));
             cluster.runMillis(50);
         }
-        assertThat(millis.get(0)).isBetween(200L, 250L);
-        assertThat(millis.subList(1, millis.size())).allMatch(each -> each < 20);
+        assertThat(millis.get(0)).isGreaterThan(20);
+        assertThat(millis).allMatch(each -> each < 50);
+        assertThat(millis).filteredOn(each -> each >= 20).hasSizeLessThanOrEqualTo(5);
         cluster.runMillis(3_000);
         assertThat(readsAt(proxy, cluster.leaderOf(0))).isFalse();
+    }
+
+    /** The proxy has measured short round trips before, so it must adapt. */
+    @ParameterizedTest
+    @CsvSource({"INDEX, 25", "LOCAL, 25", "LEASE, 25", "INDEX, 50", "LOCAL, 50", "LEASE, 50"})
+    void aHealthyFollowerGetsAllReadsEvenIfTheZonesAreFarApart(Mode reads, long oneWayMillis) {
+        start(reads);
+        int third = cluster.otherThan(leader, near);
+        for (int far : List.of(leader, third)) {
+            for (String host : List.of(proxy.host, SimCluster.host(near), SimCluster.host(leader))) {
+                cluster.world().delayLink(host, SimCluster.host(far), oneWayMillis);
+                cluster.world().delayLink(SimCluster.host(far), host, oneWayMillis);
+            }
+        }
+        IntStream.range(0, 20).forEach(i -> client.value(key));
+        cluster.runMillis(4_000);
+
+        // From now on, a read that goes to the leader takes longer than any read at the follower.
+        cluster.world().delayLink(proxy.host, SimCluster.host(leader), 250);
+        TextClient writer = cluster.client(leader);
+        for (int i = 0; i < 40; i++) {
+            if (i % 4 == 0) {
+                writer.send("incr " + key + " 1", answer -> {});
+            }
+            assertThat(cluster.millisOf(() -> client.value(key))).isLessThan(200);
+            cluster.runMillis(i);
+        }
     }
 
     /** Each of 40 proxies sends 4 batches, and only 128 may wait at a follower. */

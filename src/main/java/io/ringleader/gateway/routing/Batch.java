@@ -381,11 +381,6 @@ final class Batch {
         return awaitsResult() && node == firstHop();
     }
 
-    boolean isResultOverdue(long nowNanos, RouterSettings settings) {
-        long maxNanos = isInZone() ? settings.zoneAttemptNanos() : settings.attemptNanos(bytes.length);
-        return awaitsResult() && attemptAgeNanos(nowNanos) >= maxNanos;
-    }
-
     long attemptAgeNanos(long nowNanos) {
         return nowNanos - sentNanos;
     }

@@ -23,6 +23,7 @@ public final class LeaderSearch {
     private final PartitionQueues queues;
     private final Clock clock;
     private final RouterSettings settings;
+    private final RoundTrips roundTrips;
     private final List<ClusterListener> listeners = new ArrayList<>();
 
     /** By partition: the leader, as far as this node knows; {@code Servers.NO_NODE} if this node knows no leader. */
@@ -36,6 +37,7 @@ public final class LeaderSearch {
         this.queues = queues;
         this.clock = clock;
         this.settings = settings;
+        roundTrips = new RoundTrips(settings.zoneAttemptNanos());
         leaders = new int[routes.ring().partitions()];
     }
 
@@ -68,6 +70,9 @@ public final class LeaderSearch {
     void onServed(Batch batch) {
         if (!batch.atNearReplica) {
             leaders[batch.partition()] = batch.target;
+            if (routes.hasZoneOfProxy()) {
+                roundTrips.onServed(batch.target, batch.attemptAgeNanos(clock.monotonicNanos()));
+            }
         }
         if (batch.via != Servers.NO_NODE) {
             routes.foundDetour(batch.target, batch.via);
@@ -92,6 +97,13 @@ public final class LeaderSearch {
     /** Returns the target that was chosen before the backoff, unless it has become unreachable. */
     int targetAfterBackoff(Batch batch) {
         return routes.checkReach(batch, batch.target) ? batch.target : routes.nextCandidate(batch);
+    }
+
+    boolean isResultOverdue(Batch batch, long nowNanos) {
+        long maxNanos = batch.isInZone()
+                ? roundTrips.followerWaitNanos(leaders[batch.partition()])
+                : settings.attemptNanos(batch.bytes.length);
+        return batch.awaitsResult() && batch.attemptAgeNanos(nowNanos) >= maxNanos;
     }
 
     /** Gives up the attempt that got no result in time, and chooses another node. */

@@ -240,7 +240,7 @@ public final class Router {
     private void checkTimeouts(Batch batch, long nowNanos) {
         if (nowNanos >= batch.deadlineNanos) {
             fail(batch, batch.reasonForTimeout());
-        } else if (batch.isResultOverdue(nowNanos, settings)) {
+        } else if (leaders.isResultOverdue(batch, nowNanos)) {
             leaders.targetAfterTimeout(batch).ifPresent(target -> attempt(batch, target));
         } else if (batch.isBackoffOver(nowNanos)) {
             attempt(batch, leaders.targetAfterBackoff(batch));

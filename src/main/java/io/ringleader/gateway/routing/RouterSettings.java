@@ -19,7 +19,7 @@ public record RouterSettings(
         long resultMaxBytes,
         int keptBytes,
         int rememberedMaxBytes) {
-    /** With the default timeouts, a proxy waits 200 ms for a follower. */
+    /** With the default timeouts, a proxy waits at most 200 ms for a follower. */
     private static final int ZONE_ATTEMPT_SHARE = 5;
 
     private static final int MIB = 1 << 20;
@@ -61,7 +61,7 @@ public record RouterSettings(
     }
 
     /**
-     * Returns how long a proxy waits for a follower in its zone before it asks the leader. Suppose the follower has just
+     * Returns the longest wait of a proxy for a follower in its zone, see {@link RoundTrips}. Suppose the follower has just
      * restarted, and has no connection to the leader yet: it would keep the read for longer than most clients wait.
      */
     long zoneAttemptNanos() {

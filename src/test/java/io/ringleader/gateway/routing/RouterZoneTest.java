@@ -15,6 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the router of a proxy in the zone of node 2. Node 3 leads both partitions. */
@@ -110,6 +111,21 @@ class RouterZoneTest extends RouterHarness {
         assertThat(side.asked).isEmpty();
         assertThat(serve(atLeader)).isEqualTo(LEADER);
         assertThat(serve(sendGet(other))).isEqualTo(LEADER);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 20", "15, 50", "100, " + WAIT_MILLIS})
+    void theWaitInTheZoneFollowsTheRoundTripsToTheLeader(long roundTripMillis, long waitMillis) {
+        Asked set = sendSet();
+        side.world.runMillis(roundTripMillis);
+        side.answer(set, Result.STORED);
+        assertThat(client.heard()).isEqualTo("STORED\r\n");
+
+        sendGet(key);
+        side.world.runMillis(waitMillis - 1);
+        assertThat(side.asked).isEmpty();
+        side.world.runMillis(11);
+        assertThat(serve(side.next())).isEqualTo(LEADER);
     }
 
     @Test
