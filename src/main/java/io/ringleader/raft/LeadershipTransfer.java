@@ -34,6 +34,13 @@ final class LeadershipTransfer {
         target = HardState.NOBODY;
     }
 
+    /** Keeps {@link #sentInTerm}: if the target is alive after all, a late TimeoutNow can still start its election. */
+    void abort(long server) {
+        if (target == server) {
+            stop();
+        }
+    }
+
     void tick(long nowNanos) {
         if (inProgress() && nowNanos >= deadlineNanos) {
             stop();

@@ -184,6 +184,17 @@ class LeaseTest {
     }
 
     @Test
+    void aLeaderThatAbortsATransferAfterTimeoutNowGetsNoLeaseBack() {
+        OneNode node = leaderWithLease();
+        node.node.transfer(2, node.now());
+        assertThat(node.sent()).contains("1>2 TimeoutNow t2");
+        node.raft().abortTransferTo(2);
+        assertThat(node.raft().isTransferring()).isFalse();
+        answer(node, 3, heartbeat(node));
+        assertThat(servesAtOnce(node, 7)).isFalse();
+    }
+
+    @Test
     void aTransferKeepsTheLeaseUntilTimeoutNowIsSent() {
         OneNode node = leaderWithLease();
         node.propose("x");

@@ -74,6 +74,18 @@ class RaftThesisTest {
         assertThat(node.raft().propose(new byte[0])).isEqualTo(Raft.Proposed.ACCEPTED);
     }
 
+    /** Thesis §3.10: the owner may know before the timeout that the target has failed. */
+    @Test
+    void onlyTheEndOfItsTargetAbortsATransferEarly() {
+        OneNode node = settledLeader(3);
+        transfer(node, 2);
+
+        node.raft().abortTransferTo(3);
+        assertThat(node.raft().propose(new byte[0])).isEqualTo(Raft.Proposed.NOT_LEADER);
+        node.raft().abortTransferTo(2);
+        assertThat(node.raft().propose(new byte[0])).isEqualTo(Raft.Proposed.ACCEPTED);
+    }
+
     /** Thesis §3.10: a late or repeated TimeoutNow starts no election in a later term. */
     @Test
     void aTimeoutNowOfAnEarlierTermIsIgnored() {

@@ -319,6 +319,7 @@ public final class RandomSchedule {
         int target = anyId();
         if (cluster.transfer(node.id, target)) {
             count(Seen.HANDED_OVER);
+            node.raft().abortTransferTo(anyId()); // a report that a process has ended may be wrong
         }
     }
 

@@ -36,7 +36,7 @@ public final class PartitionTimes {
      * hardware. This node cannot know whether the hour has really passed, so it counts only 3 s of it. Items may then
      * live up to an hour too long, but none expires more than 3 s early.
      */
-    private static final long GAP_NANOS = 3_000_000_000L;
+    public static final long GAP_NANOS = 3_000_000_000L;
 
     /** A reading of the monotonic clock, and how long the process had run at that moment. */
     private record Reading(long monotonicNanos, long passedNanos) {}

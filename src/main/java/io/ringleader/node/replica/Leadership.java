@@ -6,6 +6,7 @@ import static io.ringleader.invariant.Invariant.expect;
 import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
+import io.ringleader.node.apply.PartitionTimes;
 import io.ringleader.node.replica.Health.Syncs;
 import io.ringleader.node.replica.LeaderPolicy.Action;
 import io.ringleader.node.replica.LeaderPolicy.Decision;
@@ -133,8 +134,19 @@ final class Leadership {
         };
     }
 
+    /**
+     * Reports a pause of this node to Raft, unless a leader's time of the partition has missed a part of the pause. Suppose
+     * a leader was frozen for 20 s, of which it counts 3 s: if it stayed the leader, all items would expire 17 s late.
+     */
+    void onPause(long pausedNanos, long nowNanos) {
+        if (!raft.isLeader() || pausedNanos < PartitionTimes.GAP_NANOS) {
+            raft.paused(pausedNanos, nowNanos);
+        }
+    }
+
     /** Called when the process of a node has probably ended. If it was the leader, the voters campaign in turn. */
     void onProcessEnded(int node, long nowNanos) {
+        raft.abortTransferTo(group.voterOn(node));
         // If the partition has no leader, the process may have been its next candidate.
         if (group.leader() == node || raft.leader() == HardState.NOBODY || raft.isElectionUrgent(nowNanos)) {
             int turn = LeaderRule.turn(health.voters(group, nowNanos), health.own(group));

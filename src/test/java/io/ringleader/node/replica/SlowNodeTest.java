@@ -34,9 +34,16 @@ class SlowNodeTest extends RaftHostHarness {
     @Test
     void aLeaderStaysThroughItsOwnPause() {
         becomeLeader();
-        pause(5_000);
+        pause(2_900);
         assertThat(group.raft.isLeader()).isTrue();
         world.runMillis(300);
+        assertThat(group.raft.isLeader()).isFalse();
+    }
+
+    @Test
+    void aLeaderStepsDownAfterAPauseThatHasDelayedTheTimeOfItsPartition() {
+        becomeLeader();
+        pause(3_200);
         assertThat(group.raft.isLeader()).isFalse();
     }
 
