@@ -98,11 +98,18 @@ public final class Proxies {
                 .toList();
     }
 
-    /** Returns the started proxies, without the proxies that a leader may have fenced off. */
+    /** Returns the started proxies, without the proxies that have lost their ids or may be fenced off. */
     public List<Integer> dependable() {
         return started().stream()
                 .filter(proxy -> !fenceable.contains(get(proxy).proxy.facts().incarnation()))
+                .filter(proxy -> !hasHeir(get(proxy).proxy.facts()))
                 .toList();
+    }
+
+    /** Returns whether another proxy has taken over the id. The former holder looks ready until it learns of this. */
+    private boolean hasHeir(ProxyFacts facts) {
+        return lent.entrySet().stream()
+                .anyMatch(each -> each.getValue() == facts.id() && each.getKey() > facts.incarnation());
     }
 
     /** Draws the proxy for a new connection; empty if the client uses a node. Without proxies, uses no random number. */
@@ -138,9 +145,11 @@ public final class Proxies {
         }
     }
 
+    /** A sleeping proxy still reports the links that it had before its sleep. */
     private boolean isLinked(int proxy) {
         ProxyFacts facts = get(proxy).proxy.facts();
-        return facts.trouble().isEmpty()
+        return get(proxy).isAwake()
+                && facts.trouble().isEmpty()
                 && cluster.ring().nodes().stream()
                         .allMatch(node -> facts.nodes().getOrDefault(node.id(), false)
                                 == choices.get(proxy).dials(node.client()));
@@ -239,9 +248,7 @@ public final class Proxies {
 
     private void requireCause(SimProxy process, String reason) {
         ProxyFacts facts = process.proxy.facts();
-        boolean hasHeir = lent.entrySet().stream()
-                .anyMatch(each -> each.getValue() == facts.id() && each.getKey() > facts.incarnation());
-        if (hasHeir && reason.contains("its id")) {
+        if (hasHeir(facts) && reason.contains("its id")) {
             coverage.saw(Sight.PROXY_LOST_ID);
         } else if (fenceable.contains(facts.incarnation()) && reason.contains("its id")) {
             coverage.saw(Sight.PROXY_FENCED);

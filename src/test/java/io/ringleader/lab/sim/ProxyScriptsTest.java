@@ -72,6 +72,14 @@ class ProxyScriptsTest {
     }
 
     @Test
+    void aSleepingProxyDoesNotCountAsLinked() {
+        scripts(options -> {});
+        cluster.proxies().get(PROXY).sleep(1_000);
+        cluster.proxies().awaitLinks();
+        assertThat(cluster.proxies().get(PROXY).isAwake()).isTrue();
+    }
+
+    @Test
     void oneSeedInTwentyHasTheMainCaseOfThePromise() {
         assertThat(LongStream.range(0, 200).mapToObj(Plan::new).filter(Plan::isDayOfProxies))
                 .hasSize(10)

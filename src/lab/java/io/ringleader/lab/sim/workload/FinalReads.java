@@ -47,6 +47,9 @@ final class FinalReads implements Conversation.Listener {
                     + SimCluster.APPLYING_MILLIS
                     + cluster.options().slowWorkMillis();
             do {
+                if (!conversation.isOpen()) {
+                    throw cluster.failure("A connection is closed during the final reads: " + SimCluster.host(node));
+                }
                 mayFail = cluster.nowMillis() < endMillis;
                 int[] operations = journal.asks(firstClient + node, request);
                 conversation.send(List.of(new Sent(request, operations, cluster.nowMillis(), 0)));
