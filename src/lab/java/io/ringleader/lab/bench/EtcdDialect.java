@@ -41,13 +41,13 @@ final class EtcdDialect implements Dialect {
 
     // The constants FIELD_... are the tags of fields in etcd's rpc.proto and kv.proto. A tag is the number of the
     // field, followed by three bits for its type: 2 means that the field begins with its length.
-    private static final int FIELD_KEY = 1 << 3 | 2;
+    static final int FIELD_KEY = 1 << 3 | 2;
 
-    private static final int FIELD_VALUE = 2 << 3 | 2;
-    private static final int FIELD_RANGE_KVS = 2 << 3 | 2;
-    private static final int FIELD_KV_VALUE = 5 << 3 | 2;
-    private static final int FIELD_TXN_SUCCESS = 2 << 3 | 2;
-    private static final int FIELD_OPERATION_PUT = 2 << 3 | 2;
+    static final int FIELD_VALUE = 2 << 3 | 2;
+    static final int FIELD_RANGE_KVS = 2 << 3 | 2;
+    static final int FIELD_KV_VALUE = 5 << 3 | 2;
+    static final int FIELD_TXN_SUCCESS = 2 << 3 | 2;
+    static final int FIELD_OPERATION_PUT = 2 << 3 | 2;
 
     private static final byte[] RANGE_HEADERS = headers("/etcdserverpb.KV/Range");
     private static final byte[] PUT_HEADERS = headers("/etcdserverpb.KV/Put");
@@ -152,6 +152,17 @@ final class EtcdDialect implements Dialect {
         }
     }
 
+    /** Writes a {@code TxnRequest} that the caller has encoded. */
+    void transaction(long sequence, byte[] request, ByteBuffer out) {
+        beginRequest(sequence, TXN_HEADERS, request.length, out);
+        out.put(request);
+    }
+
+    /** Returns the message with which etcd has just answered a request. */
+    byte[] answer(long sequence) {
+        return Arrays.copyOfRange(messages[slot(sequence)], GRPC_PREFIX_BYTES, messageBytes[slot(sequence)]);
+    }
+
     private void put(long key, int valueBytes, ByteBuffer out) {
         out.put((byte) FIELD_KEY).put((byte) Contents.KEY_BYTES);
         Contents.putKey(key, out);
@@ -159,7 +170,7 @@ final class EtcdDialect implements Dialect {
         contents.putValue(key, valueBytes, out);
     }
 
-    private static void putVarint(int number, ByteBuffer out) {
+    static void putVarint(int number, ByteBuffer out) {
         int rest = number;
         while (rest >= 0x80) {
             out.put((byte) (rest | 0x80));
@@ -284,13 +295,13 @@ final class EtcdDialect implements Dialect {
         if (!verify) {
             return AnswerKind.HIT;
         }
-        int kvsEnd = bodyOf(message, kvs) + lengthAt(message, kvs);
+        int kvsEnd = endOf(message, kvs);
         int keyAt = find(message, bodyOf(message, kvs), kvsEnd, FIELD_KEY);
         int valueAt = find(message, bodyOf(message, kvs), kvsEnd, FIELD_KV_VALUE);
         // etcd omits empty fields
-        int valueBytes = valueAt < 0 ? 0 : lengthAt(message, valueAt);
+        int valueBytes = valueAt < 0 ? 0 : varintAt(message, valueAt);
         boolean right = keyAt >= 0
-                && Contents.isKey(key, message, bodyOf(message, keyAt), lengthAt(message, keyAt))
+                && Contents.isKey(key, message, bodyOf(message, keyAt), varintAt(message, keyAt))
                 && contents.isValue(key, message, valueAt < 0 ? 0 : bodyOf(message, valueAt), valueBytes);
         return right ? AnswerKind.HIT : AnswerKind.WRONG_ANSWER;
     }
@@ -299,20 +310,25 @@ final class EtcdDialect implements Dialect {
      * Finds the first field with this tag. Returns the index after the tag, where the length of the field begins; -1 if
      * there is no such field. Skips other fields, which are varints or begin with their length.
      */
-    private static int find(byte[] in, int from, int to, int field) {
+    static int find(byte[] in, int from, int to, int field) {
         int at = from;
         while (at < to) {
             int tag = in[at++];
             if (tag == field) {
                 return at;
             }
-            at = (tag & 7) == 2 ? bodyOf(in, at) + lengthAt(in, at) : bodyOf(in, at);
+            at = (tag & 7) == 2 ? endOf(in, at) : bodyOf(in, at);
         }
         return -1;
     }
 
-    /** Returns the length of a field, which is the varint at this index. */
-    private static int lengthAt(byte[] in, int at) {
+    /** Returns the index after the field whose length begins at this index. */
+    static int endOf(byte[] in, int at) {
+        return bodyOf(in, at) + varintAt(in, at);
+    }
+
+    /** Returns the varint at this index, for example the length of a field. */
+    static int varintAt(byte[] in, int at) {
         int number = 0;
         for (int i = at, shift = 0; ; i++, shift += 7) {
             number |= (in[i] & 0x7f) << shift;
@@ -323,7 +339,7 @@ final class EtcdDialect implements Dialect {
     }
 
     /** Returns the index after the varint at this index. */
-    private static int bodyOf(byte[] in, int at) {
+    static int bodyOf(byte[] in, int at) {
         int end = at;
         while (in[end] < 0) {
             end++;

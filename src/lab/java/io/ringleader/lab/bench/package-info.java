@@ -13,6 +13,9 @@
  * {@code Pace}, which send the requests. Then read {@code Dialect}, with {@code MemcachedDialect} as an example.
  * {@code Tally} has the results of one thread, and {@code BenchResult} those of the whole measurement.
  *
+ * <p>A {@link io.ringleader.lab.bench.Bank} is a blocking client for the transfers of {@code make bench}, where each
+ * request depends on the previous answer.
+ *
  * <p>The load generator is a client like any other, with one exception: for transactions in one partition, it must know
  * how Ringleader places keys.
  */

@@ -111,6 +111,9 @@ final class Comparison implements Callable<Integer> {
         if (!Collections.disjoint(rows, Zones.ROWS)) {
             measureZones(rows, oldPrograms);
         }
+        if (!Collections.disjoint(rows, Transfers.ROWS)) {
+            measureTransfers(rows, oldPrograms);
+        }
         if (!Collections.disjoint(rows, Production.ROWS)) {
             measureProduction(rows, oldPrograms);
         }
@@ -155,6 +158,14 @@ final class Comparison implements Callable<Integer> {
         boolean isComplete = zones.run(rounds) && rows.containsAll(Zones.ROWS) && old == null;
         if (isComplete) {
             write("README.md", "zones", zones.summary(command()));
+        }
+    }
+
+    private void measureTransfers(List<Row> rows, List<String> oldPrograms) throws IOException, InterruptedException {
+        Transfers transfers = new Transfers(rows, oldPrograms, seconds, turns());
+        boolean isComplete = transfers.run(rounds) && rows.containsAll(Transfers.ROWS) && old == null;
+        if (isComplete) {
+            write(MANUAL, "transfers", transfers.summary(command()));
         }
     }
 

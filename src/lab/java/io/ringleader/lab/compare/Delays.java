@@ -29,6 +29,17 @@ final class Delays {
         return new Delays(0, 0);
     }
 
+    static void requireStrace(String rows) throws IOException {
+        if (Candidate.output("strace", "-V") == null) {
+            throw new IOException("The rows of " + rows + " need strace, which delays the syncs. Please install it.");
+        }
+    }
+
+    /** Gives the delayed links another delay, while their connections stay open. */
+    void changeLinks(long nanos) {
+        relays.delayBy(nanos);
+    }
+
     /** Returns a command that runs this command as the same process, but with delayed syncs. */
     List<String> withSlowSyncs(List<String> command) {
         // strace stops a thread at every system call until the thread makes a traced call. So two calls are traced that

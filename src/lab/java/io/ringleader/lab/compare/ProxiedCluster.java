@@ -23,23 +23,29 @@ final class ProxiedCluster extends ZonedCluster {
     /** Null unless there is exactly one proxy, which also listens here. */
     UnixDomainSocketAddress socket;
 
-    private ProxiedCluster(String name, int proxies, boolean hasZones) {
-        super(name, ReadPolicy.Mode.INDEX, Ringleader.PROGRAM);
+    private ProxiedCluster(String name, int proxies, boolean hasZones, String program) {
+        super(name, ReadPolicy.Mode.INDEX, program);
         this.proxies = proxies;
         this.hasZones = hasZones;
     }
 
     static ProxiedCluster withProxies(int count) {
-        return new ProxiedCluster("Ringleader, " + count + (count == 1 ? " proxy" : " proxies"), count, false);
+        return new ProxiedCluster(
+                "Ringleader, " + count + (count == 1 ? " proxy" : " proxies"), count, false, Ringleader.PROGRAM);
     }
 
     /** Each proxy reads in its zone, and reaches the nodes of the other zones through delayed links. */
     static ProxiedCluster withProxyInEachZone() {
-        return new ProxiedCluster("Ringleader, proxies", NODES, true);
+        return withProxyInEachZone("Ringleader, proxies", Ringleader.PROGRAM);
+    }
+
+    /** @param program the script that starts the nodes and the proxies */
+    static ProxiedCluster withProxyInEachZone(String name, String program) {
+        return new ProxiedCluster(name, NODES, true, program);
     }
 
     static ProxiedCluster withHaproxy() {
-        return new ProxiedCluster("HAProxy", 0, false);
+        return new ProxiedCluster("HAProxy", 0, false, Ringleader.PROGRAM);
     }
 
     @Override
@@ -96,7 +102,7 @@ final class ProxiedCluster extends ZonedCluster {
         String flags = Conditions.JAVA_OPTIONS + (proxies > NODES ? " -XX:TieredStopAtLevel=1" : "");
         String listen = ClusterSetup.text(address) + (socket == null ? "" : "," + socket);
         List<String> command = new ArrayList<>(
-                ClusterSetup.proxy(List.of("env", "RINGLEADER_JAVA_OPTS=" + flags, Ringleader.PROGRAM), nodes, listen));
+                ClusterSetup.proxy(List.of("env", "RINGLEADER_JAVA_OPTS=" + flags, program), nodes, listen));
         command.addAll(List.of(options));
         launchJava(log, command);
     }

@@ -62,6 +62,7 @@ final class Rows {
     static final List<Row> WITH_OWN_TABLES = Stream.of(
                     ReadModes.ROWS,
                     Zones.ROWS,
+                    Transfers.ROWS,
                     Production.ROWS,
                     ColdStart.ROWS,
                     ThroughProxies.ROWS,

@@ -23,7 +23,7 @@ class ZonedCluster extends Candidate {
     private static final int PORTS_PER_CLUSTER = 10;
 
     private final ReadPolicy.Mode reads;
-    private final String program;
+    final String program;
 
     ZonedCluster(ReadPolicy.Mode reads) {
         this(reads.word(), reads, Ringleader.PROGRAM);

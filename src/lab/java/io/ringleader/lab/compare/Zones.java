@@ -18,10 +18,10 @@ import java.util.stream.Stream;
  */
 final class Zones {
     private static final String PREFIX = "zones: ";
-    private static final long LINK_NANOS = 500_000;
+    static final long LINK_NANOS = 500_000;
 
     /** With the work of strace and of a local SSD, a sync then takes about 1 ms. */
-    private static final long SYNC_NANOS = 700_000;
+    static final long SYNC_NANOS = 700_000;
 
     private static final int CLIENTS = 48;
 
@@ -85,9 +85,7 @@ final class Zones {
 
     /** Measures the rows, prints their table, and writes it to a file. Returns whether all systems were installed. */
     boolean run(int rounds) throws IOException, InterruptedException {
-        if (Candidate.output("strace", "-V") == null) {
-            throw new IOException("The rows of zones need strace, which delays the syncs. Please install it.");
-        }
+        Delays.requireStrace("zones");
         boolean isAnyMissing = systems.removeIf(system -> !system.isInstalled());
         try {
             List<Traffic> loads = lines.stream().map(Line::traffic).distinct().toList();
