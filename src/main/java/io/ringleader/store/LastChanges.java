@@ -11,12 +11,20 @@ import io.ringleader.store.command.TransactionId;
  * notices if a transaction took effect while the node was reading several keys. Changes by a run (see
  * {@link RunExecutor}) are not recorded, because a client is allowed to see only some of them.
  *
- * <p>Several keys share a bucket, so the index may be too high, but never too low. Snapshots do not contain the
+ * <p>Several keys share a bucket, so the index may be too high, but never too low. A bucket tells its last key from its
+ * other keys by a <em>tag</em>, which is a part of the hash. So a single change rarely concerns the other keys.
+ *
+ * <p>Snapshots do not contain the
  * indexes. So after a replica has loaded a snapshot, this class returns the index of the snapshot for each key until a
  * transaction changes the key again. This class is not thread-safe.
  */
 final class LastChanges {
     private static final int BUCKETS = 1_024;
+    private static final int BYTE = 0xFF;
+    private static final int TAG_SHIFT = 8;
+    /** The remaining 48 bits last for 89 years of 100,000 entries per second. */
+    private static final int INDEX_SHIFT = 16;
+
     static final long[] NO_BUCKETS = {};
 
     /**
@@ -26,8 +34,13 @@ final class LastChanges {
      */
     private final long[] before;
     /**
-     * For each bucket, the index of the last entry in which a transaction changed one of its keys. The array is empty
-     * until a transaction changes a key.
+     * The last change in each bucket. The array is empty until a transaction changes a key. These are the bits:
+     *
+     * <pre>
+     *  0 to  7  at least this many entries lie between the last change with another tag and this change
+     *  8 to 15  the tag of the key
+     * 16 to 63  the index of the entry, counted from {@link #before}
+     * </pre>
      */
     private long[] buckets = NO_BUCKETS;
 
@@ -54,7 +67,10 @@ final class LastChanges {
             writers = new long[BUCKETS];
         }
         expect(index >= of(keyHash), "the index of a key's last change never falls");
-        buckets[bucket(keyHash)] = index;
+        long last = buckets[bucket(keyHash)];
+        long ofOthers = hasTag(last, keyHash) ? indexOfOthers(last) : indexOf(last);
+        long distance = Math.min(BYTE, index - ofOthers);
+        buckets[bucket(keyHash)] = ((index - before[0]) << INDEX_SHIFT) | (tag(keyHash) << TAG_SHIFT) | distance;
         writers[bucket(keyHash)] = hashOf(writer) ^ keyHash;
     }
 
@@ -72,7 +88,25 @@ final class LastChanges {
     }
 
     long of(long keyHash) {
-        return Math.max(before[0], buckets[bucket(keyHash)]);
+        long last = buckets[bucket(keyHash)];
+        return hasTag(last, keyHash) ? indexOf(last) : indexOfOthers(last);
+    }
+
+    private long indexOf(long change) {
+        return before[0] + (change >>> INDEX_SHIFT);
+    }
+
+    private long indexOfOthers(long change) {
+        return indexOf(change) - (change & BYTE);
+    }
+
+    private static boolean hasTag(long change, long keyHash) {
+        return ((change >>> TAG_SHIFT) & BYTE) == tag(keyHash);
+    }
+
+    /** The lowest bits of the hash choose the bucket, and the highest bits the partition. */
+    private static long tag(long keyHash) {
+        return (keyHash >>> 24) & BYTE;
     }
 
     /**

@@ -42,6 +42,8 @@ final class MultiKeyGet {
     private boolean isAccepted;
     /** How often the keys had to be read again because a transaction had changed one of them. */
     private int tries;
+    /** The length of the last pause of transactions that this get has begun; 0 if there was none. */
+    int pausedMillis;
 
     /** For each key: the highest applied index of its partition that this node knew when the get was sent. */
     private final long[] knownIndexes;

@@ -25,7 +25,10 @@ final class RepeatedReads {
     /** If transactions have changed keys of the same get this many times, new transactions have to pause. */
     private static final int TRIES = 3;
 
-    private static final int PAUSE_MILLIS = 10;
+    /** The next try waits this long, so that it reaches the partitions after the pause. */
+    private static final long HEAD_START_NANOS = 3 * Clock.NANOS_PER_MILLI;
+
+    private static final int PAUSE_MILLIS = 30;
     private static final int PAUSE_MAX_MILLIS = 1_000;
     private static final String CHANGED_TOO_LATE =
             "not read: a transaction has changed a key after a part of the answer was sent; get fewer keys at once";
@@ -152,9 +155,13 @@ final class RepeatedReads {
         Set<Integer> partitions = LongStream.range(get.first, get.end)
                 .mapToObj(number -> queue.get(number).partition)
                 .collect(Collectors.toSet());
-        services.transactions().holds.pause(partitions, Math.min(PAUSE_MAX_MILLIS, PAUSE_MILLIS * tries));
+        // Only a pause that was too short makes the next pause longer. Tries between two pauses do not count.
+        int millis = Math.min(PAUSE_MAX_MILLIS, Math.max(PAUSE_MILLIS, 2 * get.pausedMillis));
+        if (services.transactions().holds.pause(partitions, millis)) {
+            get.pausedMillis = millis;
+        }
         isPausing = true;
-        services.loop().schedule(tries * Clock.NANOS_PER_MILLI, () -> {
+        services.loop().schedule(HEAD_START_NANOS, () -> {
             isPausing = false;
             wakeSession.run();
         });

@@ -77,14 +77,16 @@ public final class TransactionHolds {
     /**
      * Prevents new transactions in these partitions for {@code millis}, so that a get can read all its keys before
      * another transaction changes them. After a pause, this method does nothing for three times the length of the
-     * pause. So this node pauses transactions for at most a quarter of the time.
+     * pause. So this node pauses transactions for at most a quarter of the time. Returns whether a pause begins.
      */
-    public void pause(Set<Integer> partitions, int millis) {
+    public boolean pause(Set<Integer> partitions, int millis) {
         long nowNanos = clock.monotonicNanos();
-        if (nowNanos >= nextPauseNanos) {
-            nextPauseNanos = nowNanos + (1 + TURN_HOLDS) * Clock.NANOS_PER_MILLI * millis;
-            partitions.forEach(partition -> hold(partition, pauseHolder, millis, ResultHandler.IGNORE));
+        if (nowNanos < nextPauseNanos) {
+            return false;
         }
+        nextPauseNanos = nowNanos + (1 + TURN_HOLDS) * Clock.NANOS_PER_MILLI * millis;
+        partitions.forEach(partition -> hold(partition, pauseHolder, millis, ResultHandler.IGNORE));
+        return true;
     }
 
     /** Returns whether a get or a {@code flush_all} could have sent this hold. A backup has a lower holder. */
