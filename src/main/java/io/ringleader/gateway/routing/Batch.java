@@ -13,6 +13,7 @@ import io.ringleader.store.command.CommandReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,10 +27,35 @@ final class Batch {
     private static final long BACKOFF_MIN_NANOS = 5_000_000L;
     private static final long BACKOFF_MAX_NANOS = 100_000_000L;
 
-    /** A command without a result. */
-    private record Waiting(ResultHandler handler, long slot, long askedNanos, long keyHash) {
+    /**
+     * A command without a result.
+     *
+     * @param resultBytes the largest size of its result; 0 for a read
+     */
+    record Waiting(ResultHandler handler, long slot, long askedNanos, long keyHash, long resultBytes) {
         boolean isGivenUp() {
             return handler.hasGivenUp(slot);
+        }
+    }
+
+    /** A command that has left its batch, see {@link DeferredCommands}. */
+    record Command(Waiting waiting, byte[] bytes, long pausedUntilNanos) {
+        static final long NO_PAUSE = Long.MIN_VALUE;
+
+        ResultHandler client() {
+            return waiting.handler;
+        }
+
+        long keyHash() {
+            return waiting.keyHash;
+        }
+
+        long askedNanos() {
+            return waiting.askedNanos;
+        }
+
+        long resultBytes() {
+            return waiting.resultBytes;
         }
     }
 
@@ -97,11 +123,14 @@ final class Batch {
     /** The client that got the last result of this batch; null before the first result. */
     ResultHandler lastServed;
 
-    /**
-     * Whether this batch has no commands, and only replaces the results that the replicas remember for the batch before
-     * it, see {@link PartitionQueue#freeLargeResults}.
-     */
-    boolean replacesResults;
+    /** Whether this batch has no commands, and only {@linkplain PartitionQueue#clearChannel clears its channel}. */
+    boolean clearsChannel;
+    /** Whether this batch consists of {@link DeferredCommands}. */
+    boolean isDeferred;
+    /** Whether this deferred batch begins with the key at which the last batch of its channel has stopped. */
+    boolean isRetry;
+    /** Whether the commands of this batch were sent before, in a batch that the partition has answered in part. */
+    boolean isRest;
 
     private Waiting[] waiting = new Waiting[4];
     private int first;
@@ -116,16 +145,33 @@ final class Batch {
     }
 
     private int headerBytes() {
-        return queue.write ? CommandBatch.HEADER_BYTES : 0;
+        return queue.headerBytes();
     }
 
     // ---- filling
 
-    void add(ResultHandler handler, long slot, long nowNanos, long untilNanos, long keyHash) {
+    /** Returns a sealed batch of these commands. */
+    static Batch of(PartitionQueue queue, List<Command> commands, RouterSettings settings) {
+        Batch batch = new Batch(queue);
+        int length = queue.headerBytes() + commands.stream().mapToInt(each -> each.bytes.length).sum();
+        ByteWriter out = new ByteWriter(length);
+        if (queue.write) {
+            CommandBatch.begin(out);
+        }
+        for (Command command : commands) {
+            out.putBytes(command.bytes, 0, command.bytes.length);
+            batch.add(command.waiting, command.askedNanos() + settings.commandTimeoutNanos());
+        }
+        batch.onGrown(length, commands.stream().mapToLong(Command::resultBytes).sum());
+        batch.seal(out.array().length == length ? out.array() : out.toByteArray());
+        return batch;
+    }
+
+    void add(Waiting command, long untilNanos) {
         // This command may time out before the older commands of the batch. Suppose the client's session has already
         // tried it together with other commands: then its time limit counts from that first try.
         deadlineNanos = commandCount() == 0 ? untilNanos : Math.min(deadlineNanos, untilNanos);
-        add(new Waiting(handler, slot, nowNanos, keyHash));
+        add(command);
     }
 
     private void add(Waiting command) {
@@ -144,10 +190,13 @@ final class Batch {
         mostBytes = Math.max(commandBytes, resultBytes);
     }
 
-    /** Makes this empty batch one that {@link #replacesResults}. */
-    void replaceResults(long untilNanos) {
-        deadlineNanos = untilNanos;
-        replacesResults = true;
+    /** Returns a batch that {@link #clearsChannel}. */
+    static Batch empty(PartitionQueue queue, int channel, long nowNanos, RouterSettings settings) {
+        Batch batch = of(queue, List.of(), settings);
+        batch.deadlineNanos = nowNanos + settings.commandTimeoutNanos();
+        batch.channel = channel;
+        batch.clearsChannel = true;
+        return batch;
     }
 
     void seal(byte[] encoded) {
@@ -181,19 +230,10 @@ final class Batch {
                 return false;
             }
         }
-        return !replacesResults;
+        return true;
     }
 
     // ---- attempts
-
-    /** Takes the lowest channel that no batch in flight uses. */
-    void chooseChannel(List<Batch> inFlight) {
-        int used = 0;
-        for (Batch batch : inFlight) {
-            used |= 1 << batch.channel;
-        }
-        channel = Integer.numberOfTrailingZeros(~used);
-    }
 
     void keepIncarnation(long old) {
         keptIncarnation = keptIncarnation == 0 ? old : keptIncarnation;
@@ -210,8 +250,13 @@ final class Batch {
         sequence = number;
     }
 
+    /** Whether later batches may have to wait for this batch. */
+    boolean isUsual() {
+        return !isDeferred && !clearsChannel;
+    }
+
     boolean hasNothingToSend() {
-        return commandCount() == 0 && !replacesResults;
+        return commandCount() == 0 && !clearsChannel;
     }
 
     void onStarted(long nowNanos, RouterSettings settings) {
@@ -249,7 +294,7 @@ final class Batch {
             Marks.reached("a batch is repeated without its commands");
             return new BatchRequest(self, requestId, queue.partition, true, 0, CommandBatch.withoutCommands(bytes));
         }
-        boolean mayDefer = target == self && queue.deferred != null;
+        boolean mayDefer = target == self && !queue.write && !isDeferred;
         return new BatchRequest(self, requestId, queue.partition, queue.write, commandCount(), bytes, mayDefer);
     }
 
@@ -258,7 +303,7 @@ final class Batch {
     }
 
     private boolean hasOneCommandPerHandler() {
-        CommandReader reader = new CommandReader().reset(bytes, headerBytes(), bytes.length - headerBytes());
+        CommandReader reader = commands();
         int count = 0;
         while (reader.next()) {
             count++;
@@ -433,6 +478,21 @@ final class Batch {
         return waiting[first].slot;
     }
 
+    long keyHash() {
+        return waiting[first].keyHash;
+    }
+
+    /** Returns the handlers that have such an unanswered command. */
+    Set<ResultHandler> clientsOf(Predicate<Waiting> isSought) {
+        Set<ResultHandler> clients = new HashSet<>();
+        for (int i = first; i < end; i++) {
+            if (isSought.test(waiting[i])) {
+                clients.add(waiting[i].handler);
+            }
+        }
+        return clients;
+    }
+
     /** When the client sent the first unanswered command. */
     long askedNanos() {
         return waiting[first].askedNanos;
@@ -446,55 +506,55 @@ final class Batch {
         first++;
     }
 
-    /**
-     * Removes the commands that must not be applied any more, because their client
-     * {@linkplain ResultHandler#hasGivenUp has given up}. Each of these commands fails. Called before the batch gets
-     * a new number.
-     */
-    void failGivenUp(CommandReader cursor) {
-        split(Waiting::isGivenUp, cursor).failAll(true, ResultHandler.GIVEN_UP);
+    /** Removes the first unanswered command, which is at [from, to). The caller must drop its bytes. */
+    Command takeFirst(int from, int to, long pausedUntilNanos) {
+        Command command = new Command(waiting[first], Arrays.copyOfRange(bytes, from, to), pausedUntilNanos);
+        advance();
+        return command;
     }
 
-    /** Moves the commands of some clients into a new batch with the same deadline, and returns the new batch. */
-    Batch takeOut(Predicate<ResultHandler> clients, CommandReader cursor) {
-        return split(command -> clients.test(command.handler), cursor);
-    }
-
-    private Batch split(Predicate<Waiting> isTaken, CommandReader cursor) {
-        require(!hasOpenRequest(), "commands keep their places while a result may arrive");
+    /** Removes and returns these commands. */
+    List<Command> takeCommands(Predicate<Waiting> isTaken) {
+        require(!hasOpenRequest() && !(queue.write && uncertain), "only commands without an effect leave their batch");
+        List<Command> taken = new ArrayList<>();
         ByteWriter keptBytes = new ByteWriter();
-        ByteWriter takenBytes = new ByteWriter();
         keptBytes.putBytes(bytes, 0, headerBytes());
-        takenBytes.putBytes(bytes, 0, headerBytes());
-        cursor.reset(bytes, headerBytes(), bytes.length - headerBytes());
-        Batch taken = new Batch(queue);
+        CommandReader cursor = commands();
+        long resultBytes = 0;
         int count = first;
         for (int i = first; i < end; i++) {
             int start = cursor.position();
             cursor.next();
             if (isTaken.test(waiting[i])) {
-                takenBytes.putBytes(bytes, start, cursor.position() - start);
-                taken.add(waiting[i]);
+                taken.add(new Command(waiting[i], Arrays.copyOfRange(bytes, start, cursor.position()), Command.NO_PAUSE));
             } else {
                 keptBytes.putBytes(bytes, start, cursor.position() - start);
+                resultBytes += waiting[i].resultBytes;
                 waiting[count++] = waiting[i];
             }
         }
         Arrays.fill(waiting, count, end, null);
         end = count;
         bytes = keptBytes.toByteArray();
-        taken.bytes = takenBytes.toByteArray();
-        taken.deadlineNanos = deadlineNanos;
-        taken.queuedNanos = queuedNanos;
-        taken.attempts = attempts;
-        taken.mostBytes = mostBytes;
+        onGrown(bytes.length, resultBytes);
+        return taken;
+    }
+
+    CommandReader commands() {
+        return new CommandReader().reset(bytes, headerBytes(), bytes.length - headerBytes());
+    }
+
+    /** Moves these commands into a new batch, and returns the new batch. */
+    Batch takeOut(Predicate<Waiting> isTaken, RouterSettings settings) {
+        Batch taken = of(queue, takeCommands(isTaken), settings);
+        taken.isRest = true;
         return taken;
     }
 
     /** Removes the first commands from {@link #bytes}, because they were answered. */
-    void dropAnswered(CommandReader cursor, int answered) {
+    void dropAnswered(int answered) {
         require(!hasOpenRequest(), "no result of a whole batch counts for its rest");
-        cursor.reset(bytes, headerBytes(), bytes.length - headerBytes());
+        CommandReader cursor = commands();
         for (int i = 0; i < answered; i++) {
             cursor.next();
         }

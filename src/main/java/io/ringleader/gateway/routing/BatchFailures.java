@@ -3,19 +3,18 @@ package io.ringleader.gateway.routing;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.loop.Clock;
-import io.ringleader.store.command.CommandReader;
 import java.util.List;
 
 /** Gives errors to the handlers of commands that have timed out, that were refused, or that their clients have given up. */
 final class BatchFailures {
     private final Routes routes;
     private final Clock clock;
-    private final CommandReader cursor;
+    private final RouterSettings settings;
 
-    BatchFailures(Routes routes, Clock clock, CommandReader cursor) {
+    BatchFailures(Routes routes, Clock clock, RouterSettings settings) {
         this.routes = routes;
         this.clock = clock;
-        this.cursor = cursor;
+        this.settings = settings;
     }
 
     /**
@@ -26,7 +25,7 @@ final class BatchFailures {
         if (batch.queue.write && clock.monotonicNanos() - batch.deadlineNanos >= 0) {
             failAll(batch, "this node could not send the command in time");
         } else if (batch.hasGivenUpWrite()) {
-            batch.failGivenUp(cursor);
+            batch.takeOut(Batch.Waiting::isGivenUp, settings).failAll(true, ResultHandler.GIVEN_UP);
         }
     }
 
@@ -39,6 +38,13 @@ final class BatchFailures {
             require(!queue.write || batch.attempts == 0, "a waiting batch of writes was never sent");
             queue.sealed.remove(batch);
             failAll(batch, "earlier commands for it are still waiting (" + reason + ")");
+        }
+    }
+
+    /** Fails the deferred commands that have timed out between two tries. */
+    void expireDeferred(PartitionQueue queue, long nowNanos, String reason) {
+        for (Batch.Command late : queue.deferred.takeLate(nowNanos, settings)) {
+            failAll(Batch.of(queue, List.of(late), settings), "earlier commands for it are still waiting (" + reason + ")");
         }
     }
 

@@ -25,8 +25,7 @@ import java.util.stream.Stream;
  * entries of transactions. Without load, a command is sent at once. While batches are in flight, new commands gather
  * in the next batch, which is sent when it {@linkplain #mayJoin may join them}.
  *
- * <p>The replica of this node may <em>defer</em> single reads, for example the read of an item that is due to expire.
- * These reads continue in a queue of their own, so the reads of other clients do not wait for them.
+ * <p>Commands that have to wait in the partition, for example for a lock, step aside into {@link DeferredCommands}.
  */
 final class PartitionQueue {
     /**
@@ -73,8 +72,10 @@ final class PartitionQueue {
      */
     long avoidNearReplicaUntilNanos = Long.MIN_VALUE;
 
-    /** Only in the usual queue of reads: the queue for the reads that were deferred. Otherwise null. */
-    final PartitionQueue deferred;
+    /** Stays empty for entries of transactions, which wait for no lock. */
+    final DeferredCommands deferred = new DeferredCommands(this);
+    /** One bit for each channel that needs another batch, see {@link #clearChannel}. */
+    private int channelsToClear;
 
     /** In the order in which they were first sent. */
     final List<Batch> inFlight = new ArrayList<>(2);
@@ -93,13 +94,16 @@ final class PartitionQueue {
     private Batch gathering = new Batch(this);
     private long resultMaxBytes;
 
-    PartitionQueue(int partition, boolean write, boolean ofTransactions, int keptBytes, PartitionQueue deferred) {
+    PartitionQueue(int partition, boolean write, boolean ofTransactions, int keptBytes) {
         commands = ByteWriter.keeping(keptBytes);
         this.partition = partition;
         this.write = write;
         this.ofTransactions = ofTransactions;
-        this.deferred = deferred;
         beginBatch();
+    }
+
+    int headerBytes() {
+        return write ? CommandBatch.HEADER_BYTES : 0;
     }
 
     /** Returns false if this queue was {@link #dirty} already. */
@@ -122,6 +126,7 @@ final class PartitionQueue {
         int channelId = ChannelIds.number(node, ofTransactions, batch.channel);
         sequence++;
         batch.onNumbered(sequence);
+        channelsToClear &= ~(1 << batch.channel);
         long used = batch.keptIncarnation == 0 ? incarnation : batch.keptIncarnation;
         CommandBatch.identify(batch.bytes, channelId, used, sequence, batch.commandCount());
         CommandBatch.wallClock(batch.bytes, wallMillis);
@@ -153,24 +158,63 @@ final class PartitionQueue {
     /**
      * Removes and returns the next batch if it may be sent now; otherwise returns null.
      *
-     * @param joiningMaxBytes the largest batch that may join others; 0 if no batch may
+     * @param hasChannels whether all nodes accept several batches of writes in flight
      */
-    Batch takeNext(long joiningMaxBytes) {
-        Batch next = sealed.isEmpty() ? gathering : sealed.peek();
-        if ((next == gathering && !isGathering()) || !(inFlight.isEmpty() || mayJoin(next, joiningMaxBytes))) {
+    Batch takeNext(boolean hasChannels, Clock clock, RouterSettings settings) {
+        if (write && !inFlight.isEmpty() && !(hasChannels && mayUseAnotherChannel())) {
             return null;
         }
         if (needsFence) {
             sequence += DuplicateTable.FENCE;
             needsFence = false;
         }
-        next.chooseChannel(inFlight);
+        Batch next = deferred.takeNext(clock, settings);
+        if (next == null) {
+            next = takeUsual(hasChannels ? settings.joiningMaxBytes() : 0);
+        }
+        return next == null && channelsToClear != 0 ? takeEmpty(clock, settings) : next;
+    }
+
+    /**
+     * No write passes a batch with an unknown outcome. Suppose its client has given up, and sets the key again through a
+     * new connection: a late copy of the batch must not undo this set.
+     */
+    private boolean mayUseAnotherChannel() {
+        for (Batch batch : inFlight) {
+            if (batch.uncertain) {
+                return false;
+            }
+        }
+        return !needsFence && inFlight.size() < ChannelIds.CHANNELS;
+    }
+
+    private Batch takeUsual(long joiningMaxBytes) {
+        Batch next = sealed.isEmpty() ? gathering : sealed.peek();
+        if ((next == gathering && !isGathering()) || !mayJoin(next, joiningMaxBytes)) {
+            return null;
+        }
+        next.channel = freeChannel();
         return next == gathering ? seal() : sealed.poll();
+    }
+
+    private Batch takeEmpty(Clock clock, RouterSettings settings) {
+        boolean isAnyWaiting = isGathering() || !sealed.isEmpty();
+        int channels = channelsToClear & (isAnyWaiting ? ~1 : ~0); // the next batch will take channel 0
+        return channels == 0 ? null : Batch.empty(this, Integer.numberOfTrailingZeros(channels), clock.monotonicNanos(), settings);
+    }
+
+    /** Returns the lowest channel that no batch in flight uses. */
+    int freeChannel() {
+        int used = 0;
+        for (Batch batch : inFlight) {
+            used |= 1 << batch.channel;
+        }
+        return Integer.numberOfTrailingZeros(~used);
     }
 
     /**
      * Returns whether the batch may be sent while other batches are in flight. Then its commands need not wait for the
-     * round trips of other clients. All of this must hold:
+     * round trips of other clients. Deferred and empty batches do not count. For the other batches, all of this must hold:
      *
      * <ul>
      * <li>The batch is small, because each channel keeps the results of its last batch in the replicas.
@@ -181,19 +225,23 @@ final class PartitionQueue {
      * </ul>
      */
     private boolean mayJoin(Batch next, long maxBytes) {
-        boolean isSmall = next.mostBytes < maxBytes && next.commandCount() <= JOINING_MAX_COMMANDS;
-        if (!isSmall || needsFence || inFlight.size() == ChannelIds.CHANNELS) {
-            return false;
-        }
+        int batches = 0;
         int commandsInFlight = 0;
         for (Batch batch : inFlight) {
-            commandsInFlight += batch.commandCount();
+            if (batch.isUsual()) {
+                batches++;
+                commandsInFlight += batch.commandCount();
+            }
         }
-        if (JOINING_SHARE * next.commandCount() < commandsInFlight) {
+        if (batches == 0) {
+            return true;
+        }
+        boolean isSmall = next.mostBytes < maxBytes && next.commandCount() <= JOINING_MAX_COMMANDS;
+        if (!isSmall || batches == ChannelIds.CHANNELS || JOINING_SHARE * next.commandCount() < commandsInFlight) {
             return false;
         }
         for (Batch batch : inFlight) {
-            if (!batch.isInFirstDirectAttempt() || !next.isIndependentOf(batch)) {
+            if (batch.isUsual() && (!batch.isInFirstDirectAttempt() || !next.isIndependentOf(batch))) {
                 return false;
             }
         }
@@ -214,7 +262,7 @@ final class PartitionQueue {
 
     void addInFlight(Batch next) {
         require(next.sequence >= fencingSequence, "a new batch fences off all batches with an unknown outcome");
-        require(next.channel < ChannelIds.CHANNELS, "at most one batch for each channel is in flight");
+        require(!write || next.channel < ChannelIds.CHANNELS, "at most one batch for each channel is in flight");
         expect(next.commandCount() <= MAX_COMMANDS, "a batch has a limited number of commands");
         if (isAudited()) {
             auditOrder(next);
@@ -227,26 +275,24 @@ final class PartitionQueue {
             require(batch.channel != next.channel, "each batch in flight has its own channel");
             require(!hasClientOf(next.waitingHandlers(), Stream.of(batch)), "no batch can overtake its own client");
         }
-        require(!passesDeferred(next), "no read passes a deferred read of its client");
+        require(
+                next.isDeferred || next.waitingHandlers().stream().noneMatch(deferred::hasClient),
+                "no command passes a deferred command of its client");
     }
 
-    private boolean passesDeferred(Batch next) {
-        return deferred != null && deferred.unanswered().anyMatch(each -> !next.isIndependentOf(each));
-    }
-
-    /** Returns whether commands wait, although no event will send them. Usual reads may wait for deferred reads. */
+    /** Returns whether commands wait, although no event will send them. */
     boolean isForgotten() {
-        return !dirty && deferred == null && inFlight.isEmpty() && (isGathering() || !sealed.isEmpty());
+        return !dirty && inFlight.isEmpty() && (isGathering() || !sealed.isEmpty());
     }
 
-    /** Returns whether a command for this key is in flight, or in the batch that is being filled. */
+    /** Returns whether a command for this key is in flight, in the batch that is being filled, or probably deferred. */
     boolean hasKey(long keyHash) {
         for (Batch batch : inFlight) {
             if (batch.hasKey(keyHash)) {
                 return true;
             }
         }
-        return gathering.hasKey(keyHash);
+        return gathering.hasKey(keyHash) || (!deferred.isEmpty() && deferred.keys.contains(keyHash));
     }
 
     private void beginBatch() {
@@ -275,9 +321,19 @@ final class PartitionQueue {
     void add(Encodable command, long resultBytes, ResultHandler handler, long slot, long nowNanos, long deadlineNanos) {
         int before = commands.length();
         command.encode(commands);
-        gathering.add(handler, slot, nowNanos, deadlineNanos, command.keyHash());
-        resultMaxBytes += mostResultBytes(commands.length() - before, resultBytes);
+        long mostBytes = mostResultBytes(commands.length() - before, resultBytes);
+        gathering.add(new Batch.Waiting(handler, slot, nowNanos, keyHashOf(command, before), mostBytes), deadlineNanos);
+        resultMaxBytes += mostBytes;
         gathering.onGrown(commands.length(), resultMaxBytes);
+    }
+
+    /** Each read has a key, even if its sender has not computed the hash. */
+    private long keyHashOf(Encodable command, int encodedAt) {
+        if (write || command.keyHash() != 0) {
+            return command.keyHash();
+        }
+        CommandReader read = new CommandReader().reset(commands.array(), encodedAt, commands.length() - encodedAt);
+        return read.next() ? read.keyHash() : 0;
     }
 
     /**
@@ -292,9 +348,15 @@ final class PartitionQueue {
      * Returns whether another command fits into the batch that is being filled. For the sizes, see {@link Router#ask}.
      */
     boolean hasRoomFor(long commandBytes, long resultBytes, RouterSettings settings) {
-        return gathering.commandCount() < Marks.size("commands of a batch", 4, MAX_COMMANDS)
-                && commands.length() + commandBytes <= settings.batchMaxBytes()
-                && resultMaxBytes + mostResultBytes(commandBytes, resultBytes) <= settings.resultMaxBytes();
+        long mostBytes = resultMaxBytes + mostResultBytes(commandBytes, resultBytes);
+        return fits(gathering.commandCount() + 1, commands.length() + commandBytes, mostBytes, settings);
+    }
+
+    /** Returns whether a batch of this size is within all limits. */
+    static boolean fits(int commandCount, long commandBytes, long resultBytes, RouterSettings settings) {
+        return commandCount <= Marks.size("commands of a batch", 4, MAX_COMMANDS)
+                && commandBytes <= settings.batchMaxBytes()
+                && resultBytes <= settings.resultMaxBytes();
     }
 
     boolean isGathering() {
@@ -314,7 +376,7 @@ final class PartitionQueue {
 
     /** Returns why the waiting batches are not sent. Their clients read this text after a timeout. */
     String reasonForWaiting() {
-        return inFlight.isEmpty() ? "some reads were deferred" : inFlight.get(0).lastError;
+        return inFlight.isEmpty() ? "a transaction may hold the key" : inFlight.get(0).lastError;
     }
 
     /** Called after a command was added. */
@@ -327,7 +389,7 @@ final class PartitionQueue {
     /** Returns whether a batch was queued before the given time, and was never sent. */
     boolean hasWaitedSince(long nanos) {
         for (Batch batch : sealed) {
-            if (batch.attempts == 0 && !batch.replacesResults) {
+            if (!batch.isRest) {
                 return batch.queuedNanos < nanos;
             }
         }
@@ -342,30 +404,36 @@ final class PartitionQueue {
      * <p>Changes nothing if that client has later reads in this queue. The reads of one client must keep their order.
      * Otherwise a later result could have an older value than an earlier result.
      *
-     * @param rest the batch in flight, after the partition has answered a part of it
-     * @param answered the size of that part. The client of the last result moves; without results, the first client moves
-     * @return whether the whole batch has moved, so that it is not in flight any more
+     * @param rest the batch in flight, after the partition has answered a part of it. The client of the last result moves
      */
-    boolean letOthersPass(Batch rest, int answered, CommandReader cursor) {
-        ResultHandler client = answered == 0 ? rest.handler() : rest.lastServed;
+    void letOthersPass(Batch rest, RouterSettings settings) {
+        ResultHandler client = rest.lastServed;
         if (write || !rest.waitingHandlers().contains(client)) {
-            return false; // the client has no reads to move
+            return; // the client has no reads to move
         }
         if (hasClientOf(List.of(client), waiting())) {
-            return false; // its later reads would pass these reads
+            return; // its later reads would pass these reads
         }
         boolean isOnlyClient = rest.waitingHandlers().stream().allMatch(client::equals);
         if (isOnlyClient && sealed.isEmpty() && !isGathering()) {
-            return false; // no other client waits
+            return; // no other client waits
         }
         endBatch();
-        if (isOnlyClient) {
-            inFlight.remove(rest);
-            sealed.add(rest);
-        } else {
-            sealed.add(rest.takeOut(each -> each == client, cursor));
+        sealed.add(rest.takeOut(each -> each.handler() == client, settings));
+    }
+
+    /**
+     * Called when the partition has stopped at a command that has to wait, or has refused commands for now. Empties the
+     * batch: the waiting clients step aside, and the commands of the other clients become the next batch.
+     */
+    void stepAside(Batch rest, List<Batch.Command> refused, RouterSettings settings) {
+        ResultHandler stopped = rest.commandCount() == 0 ? null : rest.handler();
+        deferred.takeWaitingClients(rest, refused);
+        if (rest.commandCount() > 0) {
+            sealed.addFirst(rest.takeOut(each -> true, settings));
+        } else if (!write && stopped != null) {
+            deferred.letOthersPass(stopped); // it may be a long get
         }
-        return isOnlyClient;
     }
 
     private static boolean hasClientOf(List<ResultHandler> handlers, Stream<Batch> batches) {
@@ -374,35 +442,22 @@ final class PartitionQueue {
     }
 
     /**
-     * If the batch must wait for deferred reads, makes it the next batch of this queue and returns true. The reads of a
-     * client must keep their order, so the batch waits if one of its clients has a deferred read. A batch for another
-     * node always waits, because other nodes keep only the newest reads of this node.
+     * Called with the size of the results of a batch. The replicas remember the results of the last batch of each channel,
+     * in case it is repeated. Suppose a client sends a {@code gat} for one large value of each partition, and then nothing
+     * more: without another batch, each replica would keep a copy of all these values.
      */
-    boolean holdBackIfDeferred(Batch batch, boolean isForThisNode) {
-        boolean waits = deferred != null
-                && (!deferred.inFlight.isEmpty() || deferred.isGathering() || !deferred.sealed.isEmpty())
-                && (!isForThisNode || hasClientOf(batch.waitingHandlers(), deferred.unanswered()));
-        if (waits) {
-            Marks.reached("reads wait for deferred reads");
-            sealed.addFirst(batch);
-            inFlight.remove(batch);
+    void freeLargeResults(Batch batch, int resultBytes, RouterSettings settings) {
+        if (resultBytes > settings.rememberedBytes() || (batch.channel > 0 && resultBytes > settings.joiningMaxBytes())) {
+            clearChannel(batch.channel);
         }
-        return waits;
     }
 
     /**
-     * Adds a batch without commands after large results, if nothing waits in this queue. The replicas remember the results
-     * of the last batch of this node, in case it is repeated.
-     *
-     * <p>Suppose a client sends a {@code gat} for one large value of each partition, and then nothing more:
-     * without the empty batches, each replica would keep a copy of all these values.
+     * Makes sure that the channel sends another batch, if necessary an empty one. That batch frees the remembered results,
+     * and lets transactions lock the key at which the channel has stopped.
      */
-    void freeLargeResults(int resultBytes, Clock clock, RouterSettings settings) {
-        boolean areLarge = write && resultBytes > settings.rememberedBytes();
-        if (areLarge && sealed.isEmpty() && !isGathering()) {
-            gathering.replaceResults(clock.monotonicNanos() + settings.commandTimeoutNanos());
-            sealed.add(seal());
-        }
+    void clearChannel(int channel) {
+        channelsToClear |= write ? 1 << channel : 0;
     }
 
     /** Lets the next command begin a new batch. */

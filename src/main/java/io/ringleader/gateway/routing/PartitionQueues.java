@@ -1,5 +1,6 @@
 package io.ringleader.gateway.routing;
 
+import io.ringleader.loop.Clock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -7,8 +8,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Contains all queues of this node's router. Each partition has four: for reads, for writes, for entries of
- * transactions, and for deferred reads. This class also remembers which queues may have a batch to send.
+ * Contains all queues of this node's router. Each partition has three: for reads, for writes, and for entries of
+ * transactions. This class also remembers which queues may have a batch to send.
  */
 final class PartitionQueues implements Iterable<PartitionQueue> {
     private final List<PartitionQueue> queues = new ArrayList<>();
@@ -20,24 +21,22 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
         this.settings = settings;
         int eachBytes = settings.keptBytes() / partitions / 3;
         for (int partition = 0; partition < partitions; partition++) {
-            PartitionQueue deferred = new PartitionQueue(partition, false, false, 0, null);
-            queues.add(new PartitionQueue(partition, false, false, eachBytes, deferred));
-            queues.add(new PartitionQueue(partition, true, false, eachBytes, null));
-            queues.add(new PartitionQueue(partition, true, true, eachBytes, null));
-            queues.add(deferred);
+            queues.add(new PartitionQueue(partition, false, false, eachBytes));
+            queues.add(new PartitionQueue(partition, true, false, eachBytes));
+            queues.add(new PartitionQueue(partition, true, true, eachBytes));
         }
     }
 
     PartitionQueue of(int partition, boolean write) {
-        return queues.get(4 * partition + (write ? 1 : 0));
+        return queues.get(3 * partition + (write ? 1 : 0));
     }
 
     PartitionQueue ofTransactions(int partition) {
-        return queues.get(4 * partition + 2);
+        return queues.get(3 * partition + 2);
     }
 
     List<Batch> inFlightOf(int partition) {
-        return queues.subList(4 * partition, 4 * partition + 4).stream()
+        return queues.subList(3 * partition, 3 * partition + 3).stream()
                 .flatMap(queue -> queue.inFlight.stream())
                 .toList();
     }
@@ -54,12 +53,12 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
     }
 
     /** Removes and returns a batch that may be sent now; null if no queue has one. */
-    Batch takeNext() {
+    Batch takeNext(Clock clock) {
         Batch next = null;
         while (next == null && !dirty.isEmpty()) {
             PartitionQueue queue = dirty.poll();
             queue.markClean();
-            next = queue.takeNext(hasChannels.getAsBoolean() ? settings.joiningMaxBytes() : 0);
+            next = queue.takeNext(hasChannels.getAsBoolean(), clock, settings);
         }
         return next;
     }
@@ -70,14 +69,13 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
         touch(batch.queue); // the next batch may join this batch
     }
 
-    /** Called when a batch in flight has ended. Reads may have waited for a batch of deferred reads. */
+    /** Called when a batch in flight has ended. */
     void removeInFlight(Batch batch) {
         PartitionQueue queue = batch.queue;
         queue.inFlight.remove(batch);
         touch(queue);
-        PartitionQueue reads = of(queue.partition, false);
-        if (queue == reads.deferred) {
-            touch(reads);
+        if (batch.isDeferred) {
+            queue.deferred.recountClients();
         }
     }
 

@@ -3,7 +3,6 @@ package io.ringleader.gateway.routing;
 import io.ringleader.loop.Clock;
 import io.ringleader.store.command.Encodable;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * Tells how the partitions keep up with the commands of this node. The users of the router need this for backpressure:
@@ -83,10 +82,12 @@ public final class PartitionStatus {
      * to answer.
      */
     public boolean isSilent(int partition) {
-        List<Batch> batches = queues.ofTransactions(partition).inFlight;
-        return !batches.isEmpty()
-                && batches.get(0).commandCount() > 0
-                && clock.monotonicNanos() - batches.get(0).askedNanos() >= settings.attemptNanos();
+        for (Batch batch : queues.ofTransactions(partition).inFlight) {
+            if (batch.commandCount() > 0) {
+                return clock.monotonicNanos() - batch.askedNanos() >= settings.attemptNanos();
+            }
+        }
+        return false;
     }
 
     boolean isReading(int partition) {

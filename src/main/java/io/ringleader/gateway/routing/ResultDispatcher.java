@@ -4,9 +4,10 @@ import io.ringleader.gateway.BatchResult;
 import io.ringleader.gateway.Durations;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.command.CommandReader;
-import io.ringleader.store.command.Encodable;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultReader;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Gives results to the handlers of the commands, and measures how long the commands took. */
 public final class ResultDispatcher {
@@ -16,22 +17,27 @@ public final class ResultDispatcher {
     public final Durations writes = new Durations();
 
     private final ResultReader results = new ResultReader();
-    private final CommandReader commands = new CommandReader();
-    private final PartitionQueues queues;
-    private final RouterSettings settings;
-
-    ResultDispatcher(PartitionQueues queues, RouterSettings settings) {
-        this.queues = queues;
-        this.settings = settings;
-    }
+    private final OldLocks oldLocks;
 
     /**
-     * Gives the result of each command to the handler of the command, and removes these commands from the batch.
-     * Passes deferred reads to their queue. Returns how many commands were answered or deferred.
+     * What has happened to the first commands of a batch.
+     *
+     * @param count how many commands have left the batch
+     * @param refused the commands among them that had no effect, and must be sent again
+     * @param endsWithOldLock whether a write has met an old lock. A store executes no later write of such a batch
      */
-    int dispatch(Batch batch, BatchResult result, long nowNanos) {
+    record Dispatched(int count, List<Batch.Command> refused, boolean endsWithOldLock) {}
+
+    ResultDispatcher(OldLocks oldLocks) {
+        this.oldLocks = oldLocks;
+    }
+
+    /** Gives the result of each command to the handler of the command, and removes these commands from the batch. */
+    Dispatched dispatch(Batch batch, BatchResult result, long nowNanos) {
         int count = Math.min(result.answered(), batch.commandCount());
-        int[] offsets = null; // computed at the first deferred read, because most batches have none
+        List<Batch.Command> refused = new ArrayList<>();
+        int[] offsets = null; // computed at the first refusal, because most batches have none
+        boolean hasOldLock = false;
         results.reset(result.results(), 0, result.results().length);
         int index = 0;
         for (; index < count; index++) {
@@ -39,16 +45,21 @@ public final class ResultDispatcher {
             if (!results.next()) {
                 break;
             }
-            if (results.code() == Result.DEFERRED && batch.queue.deferred != null) {
-                if (offsets == null) {
-                    offsets = offsetsOfReads(batch, count);
-                }
-                defer(batch, offsets[index], offsets[index + 1]);
+            boolean isLocked = results.code() == Result.LOCKED;
+            hasOldLock |= isLocked;
+            if (batch.isDeferred && !isLocked) {
+                batch.queue.deferred.keys.onServed(batch.keyHash());
+            }
+            if (isLocked ? oldLocks.onRefusal(batch, nowNanos) : results.code() == Result.DEFERRED) {
+                Marks.reached("a command is deferred");
+                offsets = offsets == null ? offsetsOfCommands(batch, count) : offsets;
+                long untilNanos = isLocked ? nowNanos + OldLocks.PAUSE_NANOS : Batch.Command.NO_PAUSE;
+                refused.add(batch.takeFirst(offsets[index], offsets[index + 1], untilNanos));
             } else {
                 answer(batch, result, index, resultAt, nowNanos);
             }
         }
-        return index;
+        return new Dispatched(index, refused, hasOldLock && batch.queue.write);
     }
 
     /** Answers the first unanswered command of the batch with the result that {@link #results} has just read. */
@@ -77,26 +88,15 @@ public final class ResultDispatcher {
         }
     }
 
-    /** Returns where each of the first reads begins in the bytes of the batch, and where the last of them ends. */
-    private int[] offsetsOfReads(Batch batch, int count) {
+    /** Returns where each of the first commands begins in the bytes of the batch, and where the last of them ends. */
+    private static int[] offsetsOfCommands(Batch batch, int count) {
         int[] offsets = new int[count + 1];
-        commands.reset(batch.bytes, 0, batch.bytes.length);
+        CommandReader commands = batch.commands();
+        offsets[0] = commands.position();
         for (int i = 1; i <= count; i++) {
             commands.next();
             offsets[i] = commands.position();
         }
-        commands.release();
         return offsets;
-    }
-
-    /** Moves the first unanswered read of the batch, which is at [from, end), to the queue of deferred reads. */
-    private void defer(Batch batch, int from, int end) {
-        Marks.reached("a read is deferred");
-        PartitionQueue deferred = batch.queue.deferred;
-        int length = end - from;
-        Encodable read = out -> out.putBytes(batch.bytes, from, length);
-        deferred.ask(read, length, 0, batch.handler(), batch.slot(), batch.askedNanos(), settings);
-        queues.touch(deferred);
-        batch.advance();
     }
 }

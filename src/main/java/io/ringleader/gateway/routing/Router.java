@@ -12,7 +12,6 @@ import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.loop.Ticker;
 import io.ringleader.ring.Ring;
-import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.Encodable;
 import java.util.List;
@@ -46,9 +45,8 @@ public final class Router {
     private final LoopRef<? extends Sender> sender;
     private final PartitionQueues queues;
     private final Requests requests;
-    private final CommandReader cursor = new CommandReader();
     public final ResultDispatcher dispatcher;
-    /** Runs while a batch is in flight. */
+    /** Runs while a queue has something that may time out. */
     private final Ticker timer;
 
     // The special cases. You can follow a plain set and a plain get without them.
@@ -72,13 +70,13 @@ public final class Router {
         this.sender = sender;
         queues = new PartitionQueues(ring.partitions(), settings);
         requests = new Requests(incarnation);
-        dispatcher = new ResultDispatcher(queues, settings);
+        dispatcher = new ResultDispatcher(new OldLocks(ring.partitions(), settings));
         timer = new Ticker(loop, TIMER_NANOS, this::onTimer);
         routes = new Routes(self, ring, clock, settings);
         leaders = new LeaderSearch(self, routes, queues, clock, settings);
         this.incarnation = new Incarnation(incarnation, queues);
         status = new PartitionStatus(ring.partitions(), queues, clock, settings);
-        failures = new BatchFailures(routes, clock, cursor);
+        failures = new BatchFailures(routes, clock, settings);
         loop.atEndOfBurst(this::sendAll);
     }
 
@@ -124,25 +122,25 @@ public final class Router {
 
     /** Called when the loop has run a burst of tasks. Starts all batches that need not wait for earlier batches. */
     private void sendAll() {
-        for (Batch batch = queues.takeNext(); batch != null; batch = queues.takeNext()) {
+        for (Batch batch = queues.takeNext(clock); batch != null; batch = queues.takeNext(clock)) {
             start(batch);
         }
     }
 
-    /** Sends the first copy: writes go to the leader, reads to a near replica. Reads may be held back until earlier reads end. */
+    /** Sends the first copy: writes go to the leader, reads to a near replica. */
     private void start(Batch batch) {
+        if (batch.isUsual()) {
+            batch.queue.deferred.takeWaitingClients(batch, List.of());
+        }
         failures.dropUnwantedWrites(batch);
         if (batch.hasNothingToSend()) {
             finish(batch);
             return;
         }
         numberWrites(batch);
-        int target = leaders.firstTarget(batch);
-        if (!batch.queue.holdBackIfDeferred(batch, target == self)) {
-            queues.addInFlight(batch, clock.monotonicNanos());
-            status.onAsked(batch.partition());
-            attempt(batch, target);
-        }
+        queues.addInFlight(batch, clock.monotonicNanos());
+        status.onAsked(batch.partition());
+        attempt(batch, leaders.firstTarget(batch));
     }
 
     /** Gives a batch of writes the next number. Called only for commands that were certainly not applied yet. */
@@ -199,15 +197,17 @@ public final class Router {
     private void onResults(Batch batch, BatchResult result) {
         requests.end(batch);
         status.onResults(batch.partition(), result.appliedIndex());
-        int answered = dispatcher.dispatch(batch, result, clock.monotonicNanos());
-        if (batch.commandCount() == 0) {
+        batch.queue.freeLargeResults(batch, result.results().length, settings);
+        ResultDispatcher.Dispatched dispatched = dispatcher.dispatch(batch, result, clock.monotonicNanos());
+        if (batch.commandCount() == 0 && dispatched.refused().isEmpty()) {
             finish(batch);
-            batch.queue.freeLargeResults(result.results().length, clock, settings);
-        } else if (answered == result.answered()) {
-            sendRest(batch, answered); // the store has stopped within the batch
+        } else if (dispatched.count() == result.answered()) {
+            sendRest(batch, dispatched, result.results().length);
         } else {
+            String reason = "node " + batch.target + " sent an incomplete answer";
+            Batch.of(batch.queue, dispatched.refused(), settings).failAll(batch.queue.write, reason);
             batch.onOutcomeUnknown();
-            fail(batch, "node " + batch.target + " sent an incomplete answer");
+            fail(batch, reason);
         }
     }
 
@@ -220,7 +220,7 @@ public final class Router {
 
     // ---- 4. without results: send the batch again, or give up
 
-    /** Returns whether a batch is still in flight. */
+    /** Returns whether the timer is still needed. */
     private boolean onTimer() {
         long nowNanos = clock.monotonicNanos();
         boolean idle = true;
@@ -230,8 +230,12 @@ public final class Router {
                 List.copyOf(queue.inFlight).forEach(batch -> checkTimeouts(batch, nowNanos)); // batches may end
                 failures.expireWaiting(queue, nowNanos, reason);
             }
+            if (!queue.deferred.isIdle()) {
+                failures.expireDeferred(queue, nowNanos, queue.reasonForWaiting());
+                queues.touch(queue); // a pause may have ended
+            }
             expect(!isAudited() || !queue.isForgotten(), "commands wait only for batches in flight");
-            idle &= queue.inFlight.isEmpty();
+            idle &= queue.inFlight.isEmpty() && queue.deferred.isIdle();
         }
         expect(!idle || requests.size() == 0, "an idle router remembers no request");
         return !idle;
@@ -296,22 +300,31 @@ public final class Router {
     }
 
     /**
-     * Called when the store has stopped within a batch: at a locked key, for evictions, or because the results would be too
-     * large. The remaining commands had no effect, so they get a new number. They go before all later writes.
+     * Called when the store has left commands without an effect, so they get a new number. The result does not say why the
+     * store has stopped. If the results of reads are large, their size is the likely cause. Otherwise the first remaining
+     * command probably waits for a lock or for evictions, so its client steps aside.
      */
-    private void sendRest(Batch batch, int answered) {
-        batch.dropAnswered(cursor, answered);
-        failures.dropUnwantedWrites(batch);
+    private void sendRest(Batch batch, ResultDispatcher.Dispatched dispatched, int resultBytes) {
+        PartitionQueue queue = batch.queue;
+        batch.dropAnswered(dispatched.count());
+        boolean isFull = !queue.write && !batch.isDeferred && resultBytes >= settings.joiningMaxBytes();
+        if (isFull || queue.ofTransactions) {
+            queue.deferred.takeWaitingClients(batch, dispatched.refused());
+            queue.letOthersPass(batch, settings);
+            failures.dropUnwantedWrites(batch);
+        } else {
+            boolean wasSentEmpty = batch.isUsual() && batch.hasGivenUpWrite(); // see Batch.request
+            if (batch.commandCount() > 0 && !dispatched.endsWithOldLock() && !wasSentEmpty) {
+                queue.deferred.onStopped(batch, dispatched.count(), clock.monotonicNanos());
+            }
+            queue.stepAside(batch, dispatched.refused(), settings);
+        }
         if (batch.hasNothingToSend()) {
             finish(batch);
-            return;
-        }
-        numberWrites(batch);
-        PartitionQueue queue = batch.queue;
-        if (queue.letOthersPass(batch, answered, cursor) || queue.holdBackIfDeferred(batch, batch.target == self)) {
-            queues.touch(queue);
         } else {
+            numberWrites(batch);
             attempt(batch, batch.target);
+            queues.touch(queue);
         }
     }
 

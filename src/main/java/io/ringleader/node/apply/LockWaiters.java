@@ -2,13 +2,16 @@ package io.ringleader.node.apply;
 
 import static io.ringleader.invariant.Invariant.expect;
 
+import io.ringleader.gateway.BatchRequest;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.PartitionStore;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
@@ -16,6 +19,10 @@ import java.util.function.IntFunction;
  * only make the router repeat the command at once. The delay ends after {@link #HELD_NANOS}, even if the key is still
  * locked. The result shows the router that this node is alive, and the router can refuse the command if it has waited
  * for too long. Only the store loop uses this class.
+ *
+ * <p>A batch may also have commands of other clients, until its router knows which keys are locked. So while a partition
+ * has long locks, a router learns of each further key at once. Suppose a frozen proxy has locked 20 keys of a batch:
+ * otherwise the last command would wait 20 times.
  */
 final class LockWaiters {
     /**
@@ -24,12 +31,21 @@ final class LockWaiters {
      */
     static final long HELD_NANOS = 50_000_000L;
 
-    private record Waiter(int partition, long keyHash, long untilNanos, Runnable then) {}
+    /** A stop takes about 100 bytes. */
+    private static final int REPORTED_MAX = 1_024;
+
+    /** The reads or the writes of a router have stopped at this key. */
+    private record Stop(int router, boolean write, int partition, long keyHash) {}
+
+    private record Waiter(Stop stop, long untilNanos, Runnable then) {}
 
     private final Loop loop;
     private final Clock clock;
     private final IntFunction<PartitionStore> stores;
     private List<Waiter> waiters = new ArrayList<>();
+    /** The stops that their routers have learned of, and whose keys are still locked. */
+    private final Set<Stop> reported = new HashSet<>();
+
     private boolean ticking;
 
     /** @param stores returns the store of a partition; null if this node no longer has a replica of it */
@@ -45,13 +61,32 @@ final class LockWaiters {
      *
      * @param keyHash the hash of that key
      */
-    void add(int partition, long keyHash, Runnable then) {
+    void add(BatchRequest request, long keyHash, Runnable then) {
         Marks.reached("a command waits for the lock of a transaction");
-        waiters.add(new Waiter(partition, keyHash, clock.monotonicNanos() + HELD_NANOS, then));
+        Stop stop = new Stop(request.from(), request.write(), request.partition(), keyHash);
+        if (request.commandCount() > 1 && hasLongLock(stop.partition) && report(stop)) {
+            loop.execute(then);
+            return;
+        }
+        waiters.add(new Waiter(stop, clock.monotonicNanos() + HELD_NANOS, then));
         if (!ticking) {
             ticking = true;
             loop.schedule(HELD_NANOS, this::tick);
         }
+    }
+
+    private boolean hasLongLock(int partition) {
+        return reported.stream().anyMatch(each -> each.partition == partition);
+    }
+
+    /** Notes that the router learns of this stop. Returns false if the router knows the stop, or if there is no room. */
+    private boolean report(Stop stop) {
+        return reported.size() < REPORTED_MAX && reported.add(stop);
+    }
+
+    private boolean isLocked(Stop stop) {
+        PartitionStore store = stores.apply(stop.partition);
+        return store != null && store.isLocked(stop.keyHash);
     }
 
     /**
@@ -67,7 +102,8 @@ final class LockWaiters {
 
     private void tick() {
         release(clock.monotonicNanos());
-        ticking = !waiters.isEmpty();
+        reported.removeIf(stop -> !isLocked(stop));
+        ticking = !waiters.isEmpty() || !reported.isEmpty();
         if (ticking) {
             loop.schedule(HELD_NANOS / 5, this::tick);
         }
@@ -78,8 +114,10 @@ final class LockWaiters {
         for (Iterator<Waiter> each = waiters.iterator(); each.hasNext(); ) {
             Waiter waiter = each.next();
             boolean over = nowNanos >= waiter.untilNanos;
-            PartitionStore store = stores.apply(waiter.partition);
-            if (over || store == null || !store.isLocked(waiter.keyHash)) {
+            if (over) {
+                report(waiter.stop);
+            }
+            if (over || !isLocked(waiter.stop)) {
                 each.remove();
                 free.add(waiter.then);
             }

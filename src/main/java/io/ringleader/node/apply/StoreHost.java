@@ -444,7 +444,7 @@ public final class StoreHost {
             }
             Runnable answer = () -> sends.forEach(Runnable::run);
             if (applied.lockedKey().isPresent() && applied.answered() == 0) {
-                waiters.add(partition, applied.lockedKey().getAsLong(), answer);
+                waiters.add(proposal.writes.get(0), applied.lockedKey().getAsLong(), answer);
             } else {
                 cache.answer(partition, channelId, applied.lackingBytes(), answer);
             }

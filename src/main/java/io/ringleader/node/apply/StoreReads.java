@@ -160,7 +160,7 @@ public final class StoreReads {
         }
         if (mayWaitForLock) {
             long sinceIndex = store.appliedIndex();
-            waiters.add(partition, served.lockedKey().getAsLong(), () -> {
+            waiters.add(request, served.lockedKey().getAsLong(), () -> {
                 if (hasApplied(partition, sinceIndex)) {
                     whenThereIsRoom(request, later -> answer(later, read, false));
                 }

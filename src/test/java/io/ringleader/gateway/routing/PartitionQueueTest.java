@@ -12,7 +12,7 @@ class PartitionQueueTest {
     @Test
     void aBatchHasAtMostSomeThousandCommands() {
         RouterSettings settings = new RouterSettings(1, 1, 1 << 20, Long.MAX_VALUE, 0);
-        PartitionQueue queue = new PartitionQueue(0, true, false, 0, null);
+        PartitionQueue queue = new PartitionQueue(0, true, false, 0);
         int commands = 0;
         while (queue.hasRoomFor(10, 0, settings)) {
             queue.add(out -> CommandWriter.delete(out, KEY, 0, 1), 0, null, 0, 0, 0);

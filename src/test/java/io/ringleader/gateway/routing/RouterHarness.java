@@ -7,6 +7,7 @@ import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.node.SessionHarness;
 import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.Result;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 
@@ -36,6 +37,13 @@ abstract class RouterHarness extends SessionHarness {
             side.world.runMillis(1);
             side.answerAll(answer);
         }
+    }
+
+    /** Lets another client wait for an old lock of partition 0, until such locks cause errors. */
+    void watchAnOldLock() {
+        Client watcher = side.client().says("get " + side.key(0, 99) + "\r\n");
+        answerAttempts(ClientSide.COMMAND_TIMEOUT_MILLIS / 2 + 100, asked -> side.answer(asked, Result.LOCKED));
+        assertThat(watcher.heard()).contains("a transaction that cannot end holds the key");
     }
 
     static long sequence(Asked asked) {

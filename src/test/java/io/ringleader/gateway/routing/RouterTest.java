@@ -388,10 +388,10 @@ class RouterTest extends RouterHarness {
         client.says("get " + key + " " + side.key(0, 1) + " " + side.key(0, 2) + "\r\n");
     }
 
-    /** The partition answers only the first read of the request that was sent last. */
+    /** The partition answers only the first read of the request that was sent last, with a large value. */
     private void answerFirstRead() {
         side.settle();
-        side.respond(BatchResult.ok(side.asked.pollLast().request().id(), 1, ClientSide.value(key, 3)));
+        side.respond(BatchResult.ok(side.asked.pollLast().request().id(), 1, ClientSide.value(key, 5_000)));
     }
 
     @Test
@@ -439,7 +439,7 @@ class RouterTest extends RouterHarness {
         Client other = side.client();
         shareABatch("get " + side.key(0, 1) + "\r\n", other);
         side.respond(BatchResult.ok(side.next().request().id(), 0, new byte[0]));
-        side.answer(side.next(), Result.MISS);
+        side.answer(side.asked.getLast(), Result.MISS);
         assertThat(other.heard()).isEqualTo("END\r\n");
         assertThat(client.heard()).isEmpty();
     }
@@ -473,6 +473,7 @@ class RouterTest extends RouterHarness {
 
     @Test
     void theRestOfABatchThatMeetsALockIsSentFirst() {
+        watchAnOldLock();
         client.says("delete " + key + "\r\ndelete " + key + "\r\ndelete " + key + "\r\n");
         BatchRequest first = side.next().request();
         client.says("incr " + key + " 1\r\n");
@@ -493,6 +494,7 @@ class RouterTest extends RouterHarness {
 
     @Test
     void aRefusedSilentWriteStopsTheCommandsBehindIt() {
+        watchAnOldLock();
         ClientSide.Client another = side.client();
         client.says("delete " + key + " noreply\r\ndelete " + key + " noreply\r\n");
         another.says("delete " + key + "\r\n");

@@ -1,0 +1,65 @@
+package io.ringleader.gateway.routing;
+
+import io.ringleader.loop.Clock;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The hashes of the keys at which a partition has recently stopped a batch of one queue. A key is <em>stuck</em> if its
+ * lock has outlasted a second try. All of this is only a guess, which decides when a command is sent.
+ */
+final class ContendedKeys {
+    /** A key takes about 100 bytes. */
+    private static final int KEYS_MAX = 128;
+
+    private static final long REMEMBERED_NANOS = 1_000 * Clock.NANOS_PER_MILLI;
+
+    /** @param sinceNanos since when this router has watched the lock without a gap */
+    private record Stop(long sinceNanos, long lastNanos, boolean isStuck) {}
+
+    private final Map<Long, Stop> oldestFirst = new LinkedHashMap<>();
+
+    void onStopped(long key, boolean isSecondTry, long nowNanos) {
+        put(key, isSecondTry || isStuck(key), nowNanos);
+    }
+
+    /** Called when the partition has refused a command for an old lock. Returns since when the lock was watched. */
+    long onRefused(long key, long nowNanos) {
+        return put(key, true, nowNanos);
+    }
+
+    void onServed(long key) {
+        oldestFirst.computeIfPresent(key, (same, stop) -> new Stop(stop.lastNanos, stop.lastNanos, false));
+    }
+
+    private long put(long key, boolean isStuck, long nowNanos) {
+        Stop last = oldestFirst.remove(key);
+        boolean isSameLock = isStuck && last != null && nowNanos - last.lastNanos < REMEMBERED_NANOS;
+        long sinceNanos = isSameLock ? last.sinceNanos : nowNanos;
+        oldestFirst.put(key, new Stop(sinceNanos, nowNanos, isStuck));
+        if (oldestFirst.size() > KEYS_MAX) {
+            oldestFirst.remove(oldestFirst.keySet().iterator().next());
+        }
+        return sinceNanos;
+    }
+
+    /** Forgets old keys. A stuck key stays for as long as its commands may wait for their turn. */
+    void forgetOld(long nowNanos, RouterSettings settings) {
+        long stuckNanos = settings.commandTimeoutNanos();
+        oldestFirst.values().removeIf(stop -> nowNanos - stop.lastNanos > (stop.isStuck ? stuckNanos : REMEMBERED_NANOS));
+    }
+
+    boolean isEmpty() {
+        return oldestFirst.isEmpty();
+    }
+
+    /** Commands without a key have the hash 0, but have nothing to do with each other. */
+    boolean contains(long key) {
+        return key != 0 && oldestFirst.containsKey(key);
+    }
+
+    boolean isStuck(long key) {
+        Stop stop = oldestFirst.get(key);
+        return stop != null && stop.isStuck;
+    }
+}

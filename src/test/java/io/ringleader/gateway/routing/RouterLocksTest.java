@@ -1,0 +1,167 @@
+package io.ringleader.gateway.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.gateway.BatchResult;
+import io.ringleader.node.ClientSide;
+import io.ringleader.node.ClientSide.Asked;
+import io.ringleader.node.ClientSide.Client;
+import io.ringleader.store.DuplicateTable;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Result;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests how commands step aside while they wait for a lock. */
+class RouterLocksTest extends RouterHarness {
+    @BeforeEach
+    void upgrade() {
+        side.router.useChannels(() -> true);
+    }
+
+    private void stop(Asked asked) {
+        side.respond(BatchResult.ok(asked.request().id(), 0, new byte[0]));
+    }
+
+    /** Lets the client's set meet a lock, and returns the second try. */
+    private Asked waitingSet() {
+        stop(sendSet());
+        return side.next();
+    }
+
+    private Client anotherClientDeletes(String name) {
+        return side.client().says("delete " + name + "\r\n");
+    }
+
+    /** Lets each of these many clients wait for its own stuck key. */
+    private void stickKeys(int count) {
+        for (int i = 0; i < count; i++) {
+            anotherClientDeletes(side.key(0, 10 + i));
+            stop(side.next());
+            stop(side.next());
+            Asked third = side.next();
+            if (third.request().commandCount() == 0) {
+                stop(third);
+            }
+        }
+    }
+
+    @Test
+    void evenALargeWritePassesAWriteThatWaitsForALock() {
+        waitingSet();
+        Client other = side.client().says("set " + side.key(0, 1) + " 0 0 5000\r\n" + "v".repeat(5_000) + "\r\n");
+        side.answer(side.next(), Result.NOT_STORED);
+        assertThat(other.heard()).isEqualTo("NOT_STORED\r\n");
+    }
+
+    @Test
+    void aWritePassesTheWritesOfManyStuckKeys() {
+        stickKeys(20);
+        Client other = anotherClientDeletes(key);
+        side.answer(side.next(), Result.DELETED);
+        assertThat(other.heard()).isEqualTo("DELETED\r\n");
+    }
+
+    @Test
+    void aShortLockIsNotAwaitedBehindStuckKeys() {
+        stickKeys(20);
+        side.answer(waitingSet(), Result.NOT_STORED);
+        assertThat(client.heard()).isEqualTo("NOT_STORED\r\n");
+    }
+
+    @Test
+    void aLaterWriteOfTheWaitingClientKeepsItsPlace() {
+        Asked second = waitingSet();
+        client.says("delete " + side.key(0, 1) + "\r\n");
+        assertThat(side.asked).isEmpty();
+        stop(second);
+        Asked third = side.next();
+        assertThat(third.op()).isEqualTo(Op.SET);
+        assertThat(third.request().commandCount()).isEqualTo(2);
+    }
+
+    /** The partition keeps transactions away from the key only until the next batch of this channel. */
+    @Test
+    void theSecondTryUsesTheChannelOfTheFirstTry() {
+        anotherClientDeletes(side.key(0, 1));
+        Asked ofChannel0 = side.next();
+        Asked first = sendSet();
+        side.answer(ofChannel0, Result.DELETED);
+        stop(first);
+        assertThat(side.next().request().channelId()).isEqualTo(first.request().channelId());
+    }
+
+    @Test
+    void theWritesForAStuckKeyShareOneBatch() {
+        Asked second = waitingSet();
+        for (int i = 0; i < 20; i++) {
+            anotherClientDeletes(key);
+        }
+        stop(second);
+        assertThat(side.asked).extracting(each -> each.request().commandCount()).containsExactly(21);
+    }
+
+    @Test
+    void aGivenUpWriteIsNotSentAgainAndFreesItsKeyForTransactions() {
+        Asked second = waitingSet();
+        side.world.runMillis(420);
+        client.endsInput();
+        stop(second);
+        assertThat(side.asked).singleElement().satisfies(empty -> {
+            assertThat(empty.request().commandCount()).isZero();
+            assertThat(empty.request().channelId()).isEqualTo(second.request().channelId());
+        });
+    }
+
+    @Test
+    void noWritePassesAWaitingWriteWithAnUnknownOutcome() {
+        side.fail(waitingSet(), BatchResult.Status.LOST);
+        anotherClientDeletes(side.key(0, 1));
+        assertThat(side.asked).noneMatch(each -> each.op() == Op.DELETE);
+    }
+
+    @Test
+    void aWaitingWriteWithAnUnknownOutcomeIsFencedOff() {
+        Asked lost = waitingSet();
+        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS + 100);
+        side.asked.clear();
+        anotherClientDeletes(side.key(0, 1));
+        assertThat(sequence(side.next()) - sequence(lost)).isGreaterThanOrEqualTo(DuplicateTable.FENCE);
+    }
+
+    @Test
+    void aWriteSucceedsIfAnOldLockEndsSoon() {
+        set(key);
+        answerAttempts(1_000, asked -> side.answer(asked, Result.LOCKED));
+        answerAttempts(100, asked -> side.answer(asked, Result.NOT_STORED));
+        assertThat(client.heard()).isEqualTo("NOT_STORED\r\n");
+    }
+
+    @Test
+    void theRouterPausesBetweenTheTriesAtAnOldLock() {
+        List<Asked> tries = new ArrayList<>();
+        set(key);
+        answerAttempts(1_000, asked -> {
+            tries.add(asked);
+            side.answer(asked, Result.LOCKED);
+        });
+        assertThat(tries).hasSizeBetween(10, 21);
+    }
+
+    @Test
+    void laterCommandsForAnOldLockFailAtOnce() {
+        watchAnOldLock();
+        side.answer(sendSet(), Result.LOCKED);
+        assertThat(client.heard()).contains("not applied: a transaction that cannot end");
+    }
+
+    @Test
+    void aWriteThatMeetsAnOldLockLateFailsInItsTime() {
+        set(key);
+        answerAttempts(ClientSide.COMMAND_TIMEOUT_MILLIS - 700, asked -> side.fail(asked, BatchResult.Status.BUSY));
+        answerAttempts(690, asked -> side.answer(asked, Result.LOCKED));
+        assertThat(client.heard()).contains("not applied: a transaction that cannot end");
+    }
+}
