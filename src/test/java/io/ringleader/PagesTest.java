@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,24 @@ class PagesTest {
             Pattern.compile("`([A-Z][a-z]+[A-Z]\\w*|[A-Z][a-z]+(?=\\.))(?:\\.(\\w+))?(?:\\(\\))?`");
     private static final Pattern TYPE = Pattern.compile("(?:class|interface|record|enum) (\\w+)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+
+    /** For each name of a type, the texts of the files that declare such a type. */
+    private static final Map<String, List<String>> SOURCES = new HashMap<>();
+
+    @BeforeAll
+    static void readSources() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("src"))) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".java")).toList()) {
+                String source = Files.readString(file);
+                Matcher types = TYPE.matcher(source);
+                while (types.find()) {
+                    SOURCES.computeIfAbsent(types.group(1), name -> new ArrayList<>())
+                            .add(source);
+                }
+            }
+        }
+    }
 
     static List<Path> pages() throws IOException {
         List<Path> pages = new ArrayList<>();
@@ -60,22 +79,11 @@ class PagesTest {
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"CONTRIBUTING.md", "docs/architecture.md", "docs/raft.md", "docs/tour.md"})
     void codeThatPagesNameExists(Path page) throws IOException {
-        Map<String, String> sources = new HashMap<>();
-        try (Stream<Path> files = Files.walk(Path.of("src"))) {
-            for (Path file :
-                    files.filter(each -> each.toString().endsWith(".java")).toList()) {
-                String source = Files.readString(file);
-                Matcher types = TYPE.matcher(source);
-                while (types.find()) {
-                    sources.merge(types.group(1), source, String::concat);
-                }
-            }
-        }
         Matcher names = NAME.matcher(Files.readString(page));
         while (names.find()) {
-            assertThat(sources).containsKey(names.group(1));
+            assertThat(SOURCES.keySet()).contains(names.group(1));
             if (names.group(2) != null) {
-                assertThat(sources.get(names.group(1)).contains(names.group(2)))
+                assertThat(SOURCES.get(names.group(1)).stream().anyMatch(source -> source.contains(names.group(2))))
                         .as("%s has %s", names.group(1), names.group(2))
                         .isTrue();
             }

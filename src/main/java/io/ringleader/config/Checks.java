@@ -300,7 +300,7 @@ final class Checks {
     }
 
     private void checkWhatEachNodeHolds() {
-        Ring ring = config.ring();
+        Ring ring = config.buildRing();
         Limits limits = config.limits();
         int most = ring.nodes().stream().mapToInt(ring::replicaCount).max().orElse(0);
         long walLeastBytes = HeapLimits.walLeastBytes(limits, most);
@@ -344,7 +344,7 @@ final class Checks {
                         "Add zone = \"...\", the same for all nodes that may fail together.");
             }
         }
-        Ring ring = config.ring();
+        Ring ring = config.buildRing();
         if (zones.size() < config.replicas()) {
             problems.warn(
                     "cluster.replicas",

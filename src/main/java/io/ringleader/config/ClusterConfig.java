@@ -109,7 +109,7 @@ public record ClusterConfig(
     }
 
     /** Computes the ring that the file describes. The cluster may use another ring, see {@link RingOrder}. */
-    public Ring ring() {
+    public Ring buildRing() {
         return ringRecord().ring();
     }
 

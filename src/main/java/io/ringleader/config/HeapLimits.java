@@ -80,7 +80,7 @@ public record HeapLimits(Limits written, long partitions, int peers, Kind kind) 
     public static HeapLimits of(ClusterConfig config, int node) {
         return new HeapLimits(
                 config.limits(),
-                config.ring().replicaCount(node),
+                config.buildRing().replicaCount(node),
                 config.nodes().size() - 1,
                 !config.get(Schema.CACHE_PREFIXES).isEmpty());
     }

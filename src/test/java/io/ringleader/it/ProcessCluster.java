@@ -92,7 +92,7 @@ final class ProcessCluster {
     private static Ring readRing(Path config) throws IOException {
         try {
             ClusterConfig read = ConfigFile.load(config);
-            return read.ring();
+            return read.buildRing();
         } catch (ConfigException e) {
             throw new IllegalArgumentException("The settings of the test make no good configuration.", e);
         }

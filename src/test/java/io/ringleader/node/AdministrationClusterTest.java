@@ -60,7 +60,7 @@ class AdministrationClusterTest {
         TreeSet<String> listed = new TreeSet<>();
         for (int node : cluster.nodes()) {
             String heard = cluster.askRaw(node, "lru_crawler metadump all\r\n", "END\r\n");
-            List<Integer> here = cluster.config().ring().partitionsOf(node);
+            List<Integer> here = cluster.config().buildRing().partitionsOf(node);
             for (String line : heard.split("\r?\n")) {
                 if (line.startsWith("key=")) {
                     String key = line.split("[= ]")[1];

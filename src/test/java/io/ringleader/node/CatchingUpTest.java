@@ -16,7 +16,7 @@ class CatchingUpTest {
         options.snapshotLogBytes = 1 << 20;
     });
 
-    private final int preferred = cluster.config().ring().preferredLeader(0);
+    private final int preferred = cluster.config().buildRing().preferredLeader(0);
     private final int other = 1 + preferred % 3;
 
     CatchingUpTest() {

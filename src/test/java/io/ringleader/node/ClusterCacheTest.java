@@ -256,7 +256,7 @@ class ClusterCacheTest {
         partitions = 32;
         start(5, "");
         cluster.runMillis(20_000); // now the preferred nodes lead
-        Ring ring = cluster.config().ring();
+        Ring ring = cluster.config().buildRing();
         List<Integer> near = ring.replicas(0);
         int distant = IntStream.range(1, ring.partitions())
                 .filter(each ->

@@ -63,13 +63,13 @@ class ClusterComparisonTest {
     @Test
     void aFollowerWithWrongMemoryIsReplaced() {
         OneThreadCluster cluster = OneThreadCluster.running(1);
-        requireRepair(cluster, cluster.config().ring().replicas(0).get(1), 0);
+        requireRepair(cluster, cluster.config().buildRing().replicas(0).get(1), 0);
     }
 
     @Tag("long")
     @Test
     void aLeaderWithWrongMemoryIsReplaced() {
         OneThreadCluster cluster = OneThreadCluster.running(2);
-        requireRepair(cluster, cluster.config().ring().replicas(1).get(0), 1);
+        requireRepair(cluster, cluster.config().buildRing().replicas(1).get(0), 1);
     }
 }

@@ -27,7 +27,7 @@ class ClusterFaultsTest {
     @ValueSource(longs = {26, 27, 28})
     void aNodeThatPausesAgainAndAgainDoesNotLeadForLong(long seed) {
         OneThreadCluster cluster = onePartition(seed);
-        int pausing = cluster.config().ring().preferredLeader(0);
+        int pausing = cluster.config().buildRing().preferredLeader(0);
         cluster.runUntil(() -> cluster.leaderOf(0) == pausing, 20_000, "the preferred node leads");
         int interrupted = 0;
         for (int i = 0; i < 10; i++) {
@@ -41,7 +41,8 @@ class ClusterFaultsTest {
     @Test
     void aNodeThatIsCutOffFromTheLeaderAloneReachesItThroughTheOther() {
         OneThreadCluster cluster = onePartition(23);
-        cluster.runUntil(() -> cluster.leaderOf(0) == cluster.config().ring().preferredLeader(0), 20_000, "it leads");
+        int preferred = cluster.config().buildRing().preferredLeader(0);
+        cluster.runUntil(() -> cluster.leaderOf(0) == preferred, 20_000, "it leads");
         int leader = cluster.leaderOf(0);
         int asking = cluster.otherThan(leader);
         TextClient client = cluster.client(asking);

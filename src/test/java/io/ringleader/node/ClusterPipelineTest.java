@@ -94,7 +94,7 @@ class ClusterPipelineTest {
         cluster.runUntil(() -> answers.size() == commands.size(), 60_000, "all is answered");
         for (int i = 0; i < commands.size(); i++) {
             boolean isDead = cluster.config()
-                    .ring()
+                    .buildRing()
                     .replicas(cluster.partitionOf("k" + i))
                     .contains(3);
             assertThat(answers.get(i)).as("k%d", i).startsWith(isDead ? "SERVER_ERROR not applied" : "2");

@@ -166,7 +166,7 @@ class ClusterRejoinTest {
     @Test
     void noLeadershipGoesToAReplicaThatLoadsItsSnapshot() {
         OneThreadCluster cluster = onePartition(140);
-        int preferred = cluster.config().ring().preferredLeader(0);
+        int preferred = cluster.config().buildRing().preferredLeader(0);
         cluster.kill(preferred);
         cluster.awaitLeaders();
         write(cluster, after(preferred), "a");

@@ -370,7 +370,7 @@ class ClusterRingTest {
     }
 
     private static int replicaBeside(OneThreadCluster cluster, int leader) {
-        List<Integer> replicas = cluster.config().ring().replicas(0);
+        List<Integer> replicas = cluster.config().buildRing().replicas(0);
         return replicas.get(replicas.get(0) == leader ? 1 : 0);
     }
 

@@ -83,9 +83,9 @@ class ClusterTransactionsTest {
             cluster = running(7, change.andThen(options -> options.nodes = 5));
 
             int partitions = cluster.config().partitions();
-            List<Integer> dead = cluster.config().ring().replicas(0).subList(1, 3);
+            List<Integer> dead = cluster.config().buildRing().replicas(0).subList(1, 3);
             int other = IntStream.range(1, partitions)
-                    .filter(partition -> cluster.config().ring().replicas(partition).stream()
+                    .filter(partition -> cluster.config().buildRing().replicas(partition).stream()
                                     .filter(dead::contains)
                                     .count()
                             < 2)
@@ -95,9 +95,9 @@ class ClusterTransactionsTest {
             free = cluster.keyOf(other, 1);
             List<Integer> alive = cluster.nodes().stream()
                     .filter(node -> !dead.contains(node)
-                            && !cluster.config().ring().replicas(other).contains(node))
+                            && !cluster.config().buildRing().replicas(other).contains(node))
                     .toList();
-            coordinator = alive.isEmpty() ? cluster.config().ring().replicas(0).get(0) : alive.get(0);
+            coordinator = alive.isEmpty() ? cluster.config().buildRing().replicas(0).get(0) : alive.get(0);
             int asking = cluster.nodes().stream()
                     .filter(node -> node != coordinator && !dead.contains(node))
                     .findFirst()

@@ -415,7 +415,7 @@ class ConnectedMajorityTest {
             options.reluctant = List.of(1);
         });
         for (int partition = 0; partition < 8; partition++) {
-            List<Integer> replicas = cluster.config().ring().replicas(partition);
+            List<Integer> replicas = cluster.config().buildRing().replicas(partition);
             assertThat(cluster.leaderOf(partition)).isEqualTo(replicas.get(replicas.get(0) == 1 ? 1 : 0));
         }
         cut(cluster, 2, 3);
@@ -592,7 +592,7 @@ class ConnectedMajorityTest {
             options.nodes = 5;
             options.partitions = 1;
         });
-        List<Integer> chain = new ArrayList<>(cluster.config().ring().replicas(0));
+        List<Integer> chain = new ArrayList<>(cluster.config().buildRing().replicas(0));
         cluster.nodes().stream().filter(node -> !chain.contains(node)).forEach(chain::add);
         assertThat(cluster.leaderOf(0)).isEqualTo(chain.get(0));
         List<SteadyWriter> writers = writers(cluster, cluster.nodes(), 1);
@@ -617,7 +617,7 @@ class ConnectedMajorityTest {
                 options.partitions = 1;
             });
             int leader = cluster.leaderOf(0);
-            List<Integer> followers = new ArrayList<>(cluster.config().ring().replicas(0));
+            List<Integer> followers = new ArrayList<>(cluster.config().buildRing().replicas(0));
             followers.removeAll(List.of(leader));
             int follower = followers.get(layout % 2);
             List<Integer> far = new ArrayList<>(cluster.nodes());

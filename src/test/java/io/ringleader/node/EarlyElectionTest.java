@@ -32,7 +32,7 @@ class EarlyElectionTest {
             options.commandTimeoutMillis = 5_000;
             options.reads = reads;
         });
-        List<Integer> replicas = cluster.config().ring().replicas(0);
+        List<Integer> replicas = cluster.config().buildRing().replicas(0);
         leader = replicas.get(0);
         followers = replicas.subList(1, nodes);
         cluster.runUntil(() -> cluster.leaderOf(0) == leader, 20_000, "the preferred node leads");

@@ -34,8 +34,8 @@ class LocalReadsTest {
             options.reads = new ReadPolicy(ReadPolicy.Mode.LOCAL, 10);
             change.accept(options);
         });
-        leader = cluster.config().ring().replicas(0).get(0);
-        holder = cluster.config().ring().replicas(0).get(2);
+        leader = cluster.config().buildRing().replicas(0).get(0);
+        holder = cluster.config().buildRing().replicas(0).get(2);
         cluster.runUntil(() -> cluster.leaderOf(0) == leader, 20_000, "the preferred node leads");
         writer = cluster.client(leader);
         reader = cluster.client(holder);

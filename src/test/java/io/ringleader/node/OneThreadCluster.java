@@ -185,7 +185,7 @@ public class OneThreadCluster extends SimCluster {
 
     /** Returns a node without a replica of the partition, if there are more nodes than replicas. */
     int strangerTo(int partition) {
-        return otherThan(config().ring().replicas(partition).toArray(Integer[]::new));
+        return otherThan(config().buildRing().replicas(partition).toArray(Integer[]::new));
     }
 
     /** Returns the first node that is none of these nodes. */

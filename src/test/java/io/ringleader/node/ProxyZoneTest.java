@@ -7,6 +7,7 @@ import io.ringleader.config.ReadPolicy.Mode;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -37,15 +38,15 @@ class ProxyZoneTest {
             options.useDefaults(128 << 20);
             options.reads = new ReadPolicy(reads, 25);
         });
+        Ring ring = cluster.config().buildRing();
         cluster.runUntil(
                 () -> IntStream.range(0, PARTITIONS)
-                        .allMatch(each -> cluster.leaderOf(each)
-                                == cluster.config().ring().replicas(each).get(0)),
+                        .allMatch(each -> cluster.leaderOf(each) == ring.preferredLeader(each)),
                 30_000,
                 "the preferred leaders lead");
         key = cluster.keyOf(0, 0);
         leader = cluster.leaderOf(0);
-        near = cluster.config().ring().replicas(0).stream()
+        near = ring.replicas(0).stream()
                 .filter(node -> node != leader)
                 .findFirst()
                 .orElseThrow();

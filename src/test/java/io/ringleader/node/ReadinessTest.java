@@ -122,7 +122,7 @@ class ReadinessTest {
     @Test
     void aDeadPartitionKeepsNoNodeFromBeingCaughtUp() {
         OneThreadCluster cluster = withDeadPartitions();
-        List<Integer> replicas = cluster.config().ring().replicas(deadPartition(cluster));
+        List<Integer> replicas = cluster.config().buildRing().replicas(deadPartition(cluster));
         int node = replicas.stream().filter(cluster::isUp).findFirst().orElseThrow();
         cluster.kill(node);
         cluster.start(node);

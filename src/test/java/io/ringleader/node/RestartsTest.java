@@ -54,7 +54,7 @@ class RestartsTest {
 
     @Test
     void aStoppingLeaderPassesOverAnIdleFollowerWhoseDiskHangs() {
-        List<Integer> replicas = cluster.config().ring().replicas(0);
+        List<Integer> replicas = cluster.config().buildRing().replicas(0);
         cluster.stallDisk(replicas.get(1), 10_000);
         cluster.stop(replicas.get(0));
         cluster.runUntil(() -> cluster.leaderOf(0) == replicas.get(2), 3 * SHORT_MILLIS, "the third replica leads");

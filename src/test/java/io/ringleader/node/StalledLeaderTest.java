@@ -21,7 +21,7 @@ class StalledLeaderTest {
     }
 
     private static int preferred(OneThreadCluster cluster) {
-        return cluster.config().ring().preferredLeader(0);
+        return cluster.config().buildRing().preferredLeader(0);
     }
 
     /**

@@ -81,7 +81,7 @@ public class SimCluster implements Target {
         world = new VirtualWorld(seed, 1_000_000_000L);
         world.latency(100_000, 1_000_000);
         config = options.config();
-        keys = new PartitionKeys(config.ring());
+        keys = new PartitionKeys(config.buildRing());
         tracing = new Tracing(recorder, world, config, options.nodes + options.spares, seed);
         for (int id = 1; id <= options.nodes + options.spares; id++) {
             MemoryDisk disk = new MemoryDisk(world.random().nextLong());

@@ -196,7 +196,7 @@ public final class Simulation {
                 plan + "; " + sizes,
                 history.history(),
                 history.verdict(),
-                cluster.config().ring(),
+                cluster.config().buildRing(),
                 failure);
     }
 

@@ -164,7 +164,7 @@ final class Tracing {
         String[] words = line.split(" ", 3);
         boolean hasKey = words.length > 1 && !words[0].equals("stats");
         byte[] key = hasKey ? words[1].getBytes(StandardCharsets.ISO_8859_1) : new byte[0];
-        int partition = hasKey ? config.ring().partitionOf(key, 0, key.length) : TraceEvent.NO_PARTITION;
+        int partition = hasKey ? config.buildRing().partitionOf(key, 0, key.length) : TraceEvent.NO_PARTITION;
         record(new TraceEvent.Invoked(
                 nowNanos(),
                 client,

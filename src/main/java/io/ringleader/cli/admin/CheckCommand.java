@@ -47,7 +47,7 @@ public final class CheckCommand extends Subcommand {
     }
 
     private void print(ClusterConfig config) {
-        Ring ring = config.ring();
+        Ring ring = config.buildRing();
         out().printf(
                         Locale.ROOT,
                         "%s is good: cluster %s, %d node%s, %d partition%s with %d replica%s each%n%n",

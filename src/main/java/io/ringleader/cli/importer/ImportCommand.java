@@ -70,7 +70,7 @@ public final class ImportCommand extends Subcommand {
         Optional<NodeTarget> address = address();
         ImportTally tally = new ImportTally();
         ProgressBar progress = new ProgressBar("import");
-        try (ImportBatches batches = new ImportBatches(config.ring())) {
+        try (ImportBatches batches = new ImportBatches(config.buildRing())) {
             Optional<Memcached> memcached =
                     address.isPresent() ? Optional.of(Memcached.at(address.get())) : Optional.empty();
             for (int number = 0; number < WORKERS; number++) {

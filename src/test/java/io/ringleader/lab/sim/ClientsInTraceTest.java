@@ -23,7 +23,7 @@ class ClientsInTraceTest {
         History history = recorder.history();
         Verdict verdict =
                 Checker.memcached(new MemcachedModel.Settings(0, 0, 1 << 20)).check(history);
-        return new ClientsInTrace(events, new ClusterOptions().config().ring(), Optional.of(verdict)).add(history);
+        return new ClientsInTrace(events, new ClusterOptions().config().buildRing(), Optional.of(verdict)).add(history);
     }
 
     private void asked(int client, Command command, long fromNanos, Answer answer, long toNanos) {
@@ -53,7 +53,7 @@ class ClientsInTraceTest {
         asked(0, Command.get(), 10, Answer.miss(), 20);
 
         List<TraceEvent> all = new ClientsInTrace(
-                        List.of(RUN), new ClusterOptions().config().ring(), Optional.empty())
+                        List.of(RUN), new ClusterOptions().config().buildRing(), Optional.empty())
                 .add(recorder.history());
         assertThat(effectNanos(all)).containsExactly(TraceEvent.NOT_KNOWN);
     }

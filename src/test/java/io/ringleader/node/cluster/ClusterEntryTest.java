@@ -101,11 +101,11 @@ class ClusterEntryTest {
 
     private static void requireAllReplicas(Map<Integer, PersistentState> replicas) {
         assertThat(replicas.keySet())
-                .containsExactlyInAnyOrderElementsOf(CONFIG.ring().partitionsOf(1));
+                .containsExactlyInAnyOrderElementsOf(CONFIG.buildRing().partitionsOf(1));
         replicas.forEach((partition, state) -> {
             assertThat(state.server()).isEqualTo(SERVER);
             assertThat(state.configuration())
-                    .isEqualTo(CLUSTER.firstVoters(CONFIG.ring().replicas(partition)));
+                    .isEqualTo(CLUSTER.firstVoters(CONFIG.buildRing().replicas(partition)));
         });
     }
 

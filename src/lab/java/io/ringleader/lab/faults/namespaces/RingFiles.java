@@ -87,7 +87,7 @@ final class RingFiles implements AutoCloseable {
             setup.write(of(directory, node.id()));
         }
         try {
-            ring = ConfigFile.load(directory.resolve(NEWEST)).ring();
+            ring = ConfigFile.load(directory.resolve(NEWEST)).buildRing();
         } catch (ConfigException e) {
             throw new IOException("The nodes would refuse their file: " + e.getMessage(), e);
         }

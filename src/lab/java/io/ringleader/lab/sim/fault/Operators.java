@@ -67,7 +67,7 @@ public final class Operators {
 
     /** Returns whether a node with a small, full heap would get more replicas. {@code apply} refuses such a ring. */
     private boolean overfills(RingRecord next) {
-        Ring first = cluster.config().ring();
+        Ring first = cluster.config().buildRing();
         int most = first.nodes().stream().mapToInt(first::replicaCount).max().orElseThrow();
         return cluster.options().smallHeapBytes > 0
                 && next.nodeIds().stream().anyMatch(node -> next.ring().replicaCount(node) > most);
