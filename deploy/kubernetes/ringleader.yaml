@@ -145,7 +145,7 @@ spec:
                   matchLabels: { app: ringleader }
       containers:
         - name: ringleader
-          image: ringleader:0.9.0
+          image: ringleader:0.10.0
           command: ["/bin/sh", "-c"]
           # ringleader-0 is node 1
           args: ["exec ringleader serve --config /etc/ringleader/cluster.toml --node $((${HOSTNAME##*-} + 1))"]

@@ -129,7 +129,7 @@ class DriverIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"f324e32c, false", "dc3a17da, true", "108eb9ce, true", "0994f9ee, true"})
+    @CsvSource({"f324e32c, false", "dc3a17da, true", "108eb9ce, true", "0994f9ee, true", "e0efea9b, true"})
     void aGroupOfAnEarlierReleaseIsUpgradedReplicaByReplica(String commit, boolean hasSubmit) throws Exception {
         oldReplicasSubmit = hasSubmit;
         startGroupAndClients(EarlierRelease.jar(commit));

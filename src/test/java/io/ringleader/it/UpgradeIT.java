@@ -18,10 +18,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters of earlier releases are upgraded node by node, while clients work. */
 class UpgradeIT {
-    private static final String LAST_RELEASE = "0994f9ee";
+    private static final String LAST_RELEASE = "e0efea9b";
+    private static final String RELEASE_0_8 = "0994f9ee";
     private static final String RELEASE_0_7 = "108eb9ce";
     private static final String RELEASE_0_6 = "dc3a17da";
     private static final String RELEASE_0_5 = "f324e32c";
@@ -63,8 +66,9 @@ class UpgradeIT {
 
     @Test
     @Timeout(400)
-    void clientsOfNodesAndOfAnOldProxyNoticeNothingOfAnUpgradeWithFaults() throws Exception {
+    void clientsOfNodesAndOfOldAndNewProxiesNoticeNothingOfAnUpgradeWithFaults() throws Exception {
         Path before = EarlierRelease.jar(LAST_RELEASE);
+        Path release08 = EarlierRelease.jar(RELEASE_0_8);
         Map<String, Object> withCache = new HashMap<>(SETTINGS);
         withCache.putAll(Map.of(
                 "cluster.allow_proxies",
@@ -78,14 +82,18 @@ class UpgradeIT {
         cluster = new ProcessCluster(processes, withCache);
         cluster.nodes.forEach(node -> node.withJar(before));
         cluster.start();
-        ProcessProxy oldProxy = new ProcessProxy(processes, before, cluster.clientAddresses());
+        ProcessProxy[] proxies = {
+            new ProcessProxy(processes, release08, cluster.clientAddresses()),
+            new ProcessProxy(processes, before, cluster.clientAddresses()),
+            new ProcessProxy(processes, cluster.clientAddresses())
+        };
         awaitLeader(cluster.node(1)); // otherwise the first transfers of leaderships would delay expiry, like a step
         long setNanos = System.nanoTime();
         try (SocketClient client = cluster.node(2).connect()) {
             assertThat(client.command("set long 0 " + LONG_SECONDS + " 1\r\nx")).isEqualTo("STORED");
         }
-        oldProxy.awaitReady();
-        startLoads(load("mixed", 1, oldProxy), load("expiry", 2), load("bank", 3, oldProxy));
+        Stream.of(proxies).forEach(ProcessProxy::awaitReady);
+        startLoads(load("mixed", 1, proxies), load("expiry", 2), load("bank", 3, proxies));
 
         upgrade(cluster.node(1));
         awaitLeader(cluster.node(1));
@@ -108,13 +116,9 @@ class UpgradeIT {
         });
 
         upgrade(cluster.node(3));
-        step("a new node goes back to the old release", replaced, () -> {
-            assertThat(replaced.stop()).isIn(0, 143);
-            replaced.withJar(before).start();
-            awaitAllReplicas();
-        });
-        upgrade(cluster.node(3));
         upgrade(cluster.node(2));
+        install(cluster.node(3), before); // both releases have the same formats, so the way back stays open
+        upgrade(cluster.node(3));
         step("after the upgrade a node dies", cluster.node(2), () -> {
             cluster.node(2).kill();
             cluster.node(2).start();
@@ -122,13 +126,14 @@ class UpgradeIT {
 
         requireRightAnswers();
         requireTimeToLive(setNanos);
-        requireNoWayBack(before);
+        requireNoWayBack(release08);
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE_0_8, LAST_RELEASE})
     @Timeout(200)
-    void aNewProxyHidesTheDeathOfAnOldLeader() throws Exception {
-        Path before = EarlierRelease.jar(LAST_RELEASE);
+    void aNewProxyHidesTheDeathOfAnOldLeader(String commit) throws Exception {
+        Path before = EarlierRelease.jar(commit);
         cluster = new ProcessCluster(processes, Map.of("cluster.allow_proxies", true));
         cluster.nodes.forEach(node -> node.withJar(before));
         ProcessProxy proxy = new ProcessProxy(processes, cluster.clientAddresses());
@@ -154,6 +159,7 @@ class UpgradeIT {
         Path release05 = EarlierRelease.jar(RELEASE_0_5);
         Path release06 = EarlierRelease.jar(RELEASE_0_6);
         Path release07 = EarlierRelease.jar(RELEASE_0_7);
+        Path release08 = EarlierRelease.jar(RELEASE_0_8);
         // no node has run for hours, so the partitions' own time is far behind the clock of the machine
         cluster = ProcessCluster.ofEarlierRelease(processes, OLDEST_RELEASE, SETTINGS);
         ProcessNode upgraded = cluster.node(1);
@@ -185,6 +191,9 @@ class UpgradeIT {
                 "503",
                 cluster.node(1).clientPort + ": the nodes have not agreed on their version yet",
                 cluster.node(3).clientPort + ": it is an older node");
+        install(cluster.node(3), release08);
+        install(cluster.node(2), release08); // a new node may go back while an old node runs
+        upgrade(cluster.node(2));
         upgrade(cluster.node(3));
         requireService(proxy);
         requireRightAnswers();
@@ -281,15 +290,18 @@ class UpgradeIT {
     }
 
     private void install(ProcessNode node, Path jar) throws IOException {
-        step("upgrade of " + node + " to " + jar.getFileName(), node, () -> {
+        step("restart of " + node + " with " + jar.getFileName(), node, () -> {
             assertThat(node.stop()).isIn(0, 143);
             node.withJar(jar).start();
-            awaitAllReplicas();
+            awaitAllReplicas(node);
         });
     }
 
     /** Waits as docs/upgrading.md tells operators to: until the status command says that the next node may be upgraded. */
-    private void awaitAllReplicas() {
+    private void awaitAllReplicas(ProcessNode started) {
+        // Each status command starts a JVM, which would take a processor from the starting node. Sockets are cheaper.
+        cluster.awaitReady();
+        cluster.awaitVoter(started);
         String[] status = {"status", "--upgrade", "--config", cluster.config()};
         Await.until(
                 "all partitions have all replicas",

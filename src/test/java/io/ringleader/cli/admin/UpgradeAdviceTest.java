@@ -50,6 +50,13 @@ class UpgradeAdviceTest {
     }
 
     @Test
+    void aReleaseWithTwoDigitsIsNewerThanAReleaseWithOne() {
+        nodes.set(1, node(2, "0.10.0", "old"));
+        nodes.set(2, node(3, "0.9.0", "old"));
+        assertThat(advice(true)).endsWith("for example node 2.");
+    }
+
+    @Test
     void aMissingNodeIsWarnedOfEvenIfAllOtherNodesAreNew() {
         nodes.set(1, node(2, "0.3.0", "new"));
         nodes.set(2, node(3, "", ""));

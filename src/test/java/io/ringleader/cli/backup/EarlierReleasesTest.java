@@ -99,7 +99,7 @@ class EarlierReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"52385c93", "f324e32c", "dc3a17da", "108eb9ce", "0994f9ee"})
+    @ValueSource(strings = {"52385c93", "f324e32c", "dc3a17da", "108eb9ce", "0994f9ee", "e0efea9b"})
     void aLogWithEvictionsInAReusedSegmentHasTheItemsOfItsBackup(String commit) throws IOException {
         KeptFiles.unpack(KeptFiles.cache(commit), directory);
         requireEvictionsAndOldRecords(directory.resolve("data"));
