@@ -23,7 +23,7 @@ list = awk -F ':.*\#\# ' '/^\#\#@ / { heading = gap substr($$0, 5) "\n"; gap = "
 		print text }' $(MAKEFILE_LIST)
 
 help:
-	@$(call list,run|build|clean|show|sim|exercise|project|test|one|test-long|format|package)
+	@$(call list,run|build|clean|show|sim|exercise|project|test|one|test-long|lint|format|package)
 	@printf '\n"make help-all" also lists the benchmarks, the larger tests and all other targets.\n'
 
 help-all:
@@ -114,7 +114,7 @@ $(LIBRARY)-javadoc.jar: pom.xml $(wildcard src/main/java/io/ringleader/raft/* sr
 	$(MVN) -Dmaven.test.skip=true pre-integration-test
 
 install: ## Put ringleader-raft, and ringleader for a cluster inside your tests, into the local Maven repository: "mvn install" without tests
-	$(MVN) -Dmaven.test.skip=true -Dspotless.check.skip=true install
+	$(MVN) -Dmaven.test.skip=true install
 	@echo "Installed. src/main/java/io/ringleader/raft/README.md says how to use Raft, and docs/clients.md how to test with a cluster."
 
 example: PORT = 7101
@@ -123,19 +123,32 @@ example: build ## Run a replicated counter on that jar as three processes, until
 
 ##@ Test
 
-test: ## Build, run the main tests, and check the format
-	@src/lab/bin/tests.sh $(MVN) -Dmaven.javadoc.skip=true verify
+# One JVM for each processor, but at most four, because each JVM may take a quarter of the memory.
+FORKS ?= $(shell { nproc 2>/dev/null || echo 2; } | awk '{ print ($$1 < 4 ? $$1 : 4) }')
+test: ## Build, and run the main tests
+	@src/lab/bin/tests.sh $(MVN) -Dforks=$(FORKS) -Dmaven.javadoc.skip=true verify
 
 one: $(if $(findstring IT,$(value TEST)),build) ## Compile the changes, and run some tests (TEST=RouterTest, ARGS=Java flags)
 	@TEST_OPTS=$(call typed,ARGS) src/lab/bin/one.sh $(call typed,TEST)
 
 # Tests with real nodes often wait. The long unit tests only compute, so they run meanwhile, with a low priority
 # and with the Java options that need the least processor time.
-test-long: ## Run the other tests: real nodes, client libraries, upgrades, browsers
+LONG_unit = nice -n 15 $(MVN) -Plong -Dforks=$(FORKS) "-DargLine=@src/lab/simulator.options -XX:MaxRAMPercentage=25" surefire:test
+LONG_processes = $(MVN) -Plong failsafe:integration-test failsafe:verify
+LONG_all = $(LONG_unit) & $(LONG_processes); real=$$?; wait $$! && exit $$real
+PART = all
+test-long: ## Run the other tests: real nodes, client libraries, upgrades, browsers (PART=unit or processes)
+	$(if $(LONG_$(PART)),,$(error PART must be unit, processes or all))
 	@$(MVN) -DskipTests pre-integration-test
 	@bin/ringleader prepare || true
-	@src/lab/bin/tests.sh sh -c 'nice -n 15 $(MVN) -Plong "-DargLine=@src/lab/simulator.options -XX:MaxRAMPercentage=25" surefire:test & \
-		$(MVN) -Plong failsafe:integration-test failsafe:verify; real=$$?; wait $$! && exit $$real'
+	@src/lab/bin/tests.sh sh -c '$(LONG_$(PART))'
+
+lint: lint-java lint-scripts ## Run Error Prone, the format check and the linters of scripts
+
+# Error Prone sees only what Maven compiles, and Maven keeps the classes of a build without checks. So delete these classes first.
+lint-java: ## Run only Error Prone and the format check
+	rm -rf target/classes target/test-classes target/maven-status
+	$(MVN) -Pstrict test-compile spotless:check
 
 format: ## Format the sources
 	$(MVN) spotless:apply

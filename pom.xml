@@ -47,6 +47,8 @@
     <test.groups/>
     <test.excluded.groups>long</test.excluded.groups>
     <integration.tests>**/CrashIT.java</integration.tests>
+    <!-- the number of JVMs for unit tests. The Makefile chooses it by the processors -->
+    <forks>2</forks>
     <!-- most tests end before the optimising compiler pays off, and each processor has a JVM of its own. Only Linux has huge pages -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
   </properties>
@@ -219,8 +221,6 @@
         <configuration>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all</arg>
-            <arg>-Xlint:-processing</arg>
             <arg>-proc:none</arg>
             <arg>-parameters</arg>
             <!-- otherwise Java generates code when a line first joins strings, for example during the first election -->
@@ -356,7 +356,7 @@
           <trimStackTrace>false</trimStackTrace>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded.groups}</excludedGroups>
-          <forkCount>1C</forkCount>
+          <forkCount>${forks}</forkCount>
           <!-- the slowest tests are in the package lab, so they do not come last and leave a processor idle -->
           <runOrder>alphabetical</runOrder>
           <!-- no test needs TeaVM, and each jar takes a file descriptor -->
@@ -406,15 +406,6 @@
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <!-- behind the tests: an unformatted line is no reason not to run them -->
-          <execution>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -584,20 +575,37 @@
   </build>
 
   <profiles>
-    <!-- Error Prone, and warnings as errors. A newer JDK builds without them, because Error Prone uses the internals of
-         javac, and each javac brings new warnings -->
+    <!-- "make lint": Error Prone, and warnings as errors -->
     <profile>
       <id>strict</id>
-      <activation>
-        <jdk>[17,26)</jdk>
-      </activation>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>strict</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>[17,26)</version>
+                      <message>Error Prone uses the internals of javac. Set JAVA_HOME to a JDK from 17 to 25.</message>
+                    </requireJavaVersion>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <failOnWarning>true</failOnWarning>
               <compilerArgs combine.children="append">
+                <arg>-Xlint:all</arg>
+                <arg>-Xlint:-processing</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- its errors only: javac has the warnings -->

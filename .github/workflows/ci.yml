@@ -1,23 +1,52 @@
 name: ci
-on: [push, pull_request]
+on:
+  push:
+    branches: [main] # other branches run through their pull requests
+  pull_request:
 permissions:
   contents: read
 jobs:
   test:
-    runs-on: ubuntu-latest
+    name: ${{ matrix.part }}, Java ${{ matrix.java }}
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
+        part: [main, long-unit, long-processes, large-worlds]
         java: [17, 25]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the tests of upgrades build earlier releases from the history
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      # Root must use the runner's Maven repository, because only that repository is cached.
-      - run: sudo -E env "PATH=$PATH" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" .ci/run
+      - name: Cache the jars of earlier releases
+        if: matrix.part == 'long-processes'
+        uses: actions/cache@v5
+        with:
+          path: target/releases/*.jar
+          key: releases-${{ matrix.java }}-${{ hashFiles('.ci/run', 'src/lab/bin/release-jar.sh') }}
+      # Root must use the runner's Maven repository, because only that repository is cached. mvn.sh adds its own options.
+      - name: Run .ci/run
+        run: >
+          sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository"
+          .ci/run ${{ matrix.part }}
+      - name: Let the runner read the files of root
+        if: always()
+        run: sudo chown -R "$USER" .
+      - name: Keep the logs and traces
+        if: failure() || cancelled()
+        uses: actions/upload-artifact@v7
+        with:
+          name: ${{ matrix.part }}-java-${{ matrix.java }}
+          path: |
+            target/tests.log
+            target/skipped-tests.txt
+            target/*-reports
+            target/traces
+            target/it/*/*.log
+            target/namespaces/*/*.log

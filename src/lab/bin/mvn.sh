@@ -17,4 +17,10 @@ esac
 
 # The enforcer in pom.xml checks the version of Maven.
 command -v mvn >/dev/null || refuse "there is no mvn on the PATH. Install Maven 3.8 or newer (Debian: apt install maven)."
+
+# Maven mostly uses one thread, and its pauses do no harm. Your own options come last, so they win. Java refuses two collectors.
+case "${MAVEN_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+    *+Use*GC*) ;;
+    *) export MAVEN_OPTS="-XX:+UseSerialGC -XX:InitialRAMPercentage=6 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${MAVEN_OPTS:-}" ;;
+esac
 exec mvn "$@"

@@ -28,6 +28,6 @@ trap 'rm -rf "$sources"' EXIT
 mapfile -t parts < <(git ls-tree --name-only "$commit" pom.xml src/main src/verify src/lab) # those that the commit has
 git archive "$commit" "${parts[@]}" | tar -x -C "$sources"
 # The linter of the profile "strict" has checked the commit before, and would double the time.
-${MVN:-mvn -q -B} -f "$sources/pom.xml" -P-strict -Dmaven.test.skip=true package >&2
+${MVN:-src/lab/bin/mvn.sh -q -B} -f "$sources/pom.xml" -P-strict -Dmaven.test.skip=true package >&2
 mv "$sources/target/ringleader.jar" "$jar"
 echo "$jar"

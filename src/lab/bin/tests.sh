@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs a command that runs tests with Maven. Prints its progress, and then how many tests passed and which were skipped, or
-# what has failed.
+# Runs a command that runs tests with Maven. Prints its progress, and then the slowest classes, how many tests passed and which
+# were skipped, or what has failed.
 #   src/lab/bin/tests.sh mvn -q verify
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.." || exit
@@ -36,10 +36,19 @@ failures() {
     echo "$log has the whole output, with stack traces and logs."
 }
 
+slowest_classes() {
+    echo "The ten slowest classes:"
+    cat target/*-reports/TEST-*.xml 2>/dev/null |
+        sed -nE 's/^<testsuite .* name="io\.ringleader\.([^"]+)".* time="([0-9]+)[^"]*".*/\2 \1/p' |
+        sort -rn | awk 'NR <= 10 { printf "%5d s  %s\n", $1, $2 }'
+}
+
 if ! "$@" >"$log" 2>&1; then
     failures
+    slowest_classes >>"$log"
     exit 1
 fi
+slowest_classes | tee -a "$log"
 cat target/*-reports/TEST-*.xml | awk -v seconds="$SECONDS" '
     /^ *<testcase / { tests++ }
     /^ *<skipped/ { skipped++ }
