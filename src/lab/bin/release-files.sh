@@ -91,7 +91,7 @@ kill -KILL "${nodes[@]}"
 wait "${nodes[@]}" 2>/dev/null || true
 archive --create --no-manifest --file "$releases/$commit/cluster.zip" -C "$cluster" .
 
-# A node gets many more cached items than its memory holds. It continues until the fourth segment of its log, which reuses the
+# A node gets many more cached items than its memory holds. It continues until a segment of its log reuses the
 # file of an earlier segment, and so has old records behind its end. EarlierReleasesTest checks that the archive has all this.
 cache=$work/cache
 mkdir "$cache"
@@ -108,7 +108,11 @@ store_pages() {
         say "set page:$((++pages)) 0 0 50000\r\n$page\r\n" >/dev/null
     done
 }
-until [ -e "$cache/data/wal/0000000000000004.log" ]; do store_pages 10; done
+for number in $(seq 4 30); do
+    segment=$cache/data/wal/$(printf %016x "$number").log
+    until [ -e "$segment" ]; do store_pages 10; done
+    if tail -c 500000 "$segment" | grep -a page: >/dev/null; then break; fi # a new file ends with zeros
+done
 store_pages 30
 say "set page:last 0 0 4\r\nlast\r\n"
 bin/ringleader backup --config "$cache/kept.toml" --out "$cache/kept.backup"
