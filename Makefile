@@ -134,7 +134,7 @@ one: $(if $(findstring IT,$(value TEST)),build) ## Compile the changes, and run 
 # Tests with real nodes often wait. The long unit tests only compute, so they run meanwhile, with a low priority
 # and with the Java options that need the least processor time.
 LONG_unit = nice -n 15 $(MVN) -Plong -Dforks=$(FORKS) "-DargLine=@src/lab/simulator.options -XX:MaxRAMPercentage=25" surefire:test
-LONG_processes = $(MVN) -Plong failsafe:integration-test failsafe:verify
+LONG_processes = $(MVN) -Plong -Dforks=$(FORKS) failsafe:integration-test surefire:test@slow failsafe:verify
 LONG_all = $(LONG_unit) & $(LONG_processes); real=$$?; wait $$! && exit $$real
 PART = all
 test-long: ## Run the other tests: real nodes, client libraries, upgrades, browsers (PART=unit or processes)

@@ -43,9 +43,9 @@
     <jmh.version>1.37</jmh.version>
     <teavm.version>0.16.0</teavm.version>
     <test.classes.directory>test-classes</test.classes.directory>
-    <!-- "make test" leaves out tests with the tag "long", and starts real nodes only in CrashIT -->
+    <!-- "make test" leaves out tests with the tags "long" and "slow", and starts real nodes only in CrashIT -->
     <test.groups/>
-    <test.excluded.groups>long</test.excluded.groups>
+    <test.excluded.groups>long,slow</test.excluded.groups>
     <integration.tests>**/CrashIT.java</integration.tests>
     <!-- the number of JVMs for unit tests. The Makefile chooses it by the processors -->
     <forks>2</forks>
@@ -366,6 +366,21 @@
             <ringleader.audit>true</ringleader.audit>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <!-- "make test-long" runs these tests while another Maven runs the long tests, so they need files of their own -->
+          <execution>
+            <id>slow</id>
+            <configuration>
+              <groups>slow</groups>
+              <excludedGroups>long</excludedGroups>
+              <tempDir>slow</tempDir>
+              <reportsDirectory>${project.build.directory}/slow-reports</reportsDirectory>
+              <systemPropertyVariables>
+                <jqwik.database>${project.build.directory}/jqwik-database-slow-${surefire.forkNumber}</jqwik.database>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -6,7 +6,7 @@ set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.." || exit
 log=target/tests.log
 mkdir -p target
-rm -rf target/surefire-reports target/failsafe-reports
+rm -rf target/*-reports
 export SKIPPED_TESTS=$PWD/target/skipped-tests.txt # the class SkippedTests writes it
 : >"$SKIPPED_TESTS"
 
@@ -17,6 +17,7 @@ report() {
         phase="Compiling (the first run also downloads the libraries)"
         [ ! -d target/surefire-reports ] || phase="Running the unit tests"
         [ ! -d target/failsafe-reports ] || phase="Running the tests with real nodes"
+        [ ! -d target/slow-reports ] || phase="Running the remaining unit tests"
         if [ "$phase" != "$last" ] || ((SECONDS >= next)); then
             printf '%2d:%02d %s%s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$phase" \
                 "$(find target/*-reports -name 'TEST-*.xml' 2>/dev/null | awk 'END { if (NR) printf "; %d classes are done", NR }')"

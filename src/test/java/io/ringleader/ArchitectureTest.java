@@ -41,12 +41,14 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks which roots and packages use which, and which classes use threads, clocks, files and sockets. */
+@Tag("slow")
 class ArchitectureTest {
     private static final String ROOT = "io.ringleader.";
     private static final int METHOD_MAX_LINES = 70;

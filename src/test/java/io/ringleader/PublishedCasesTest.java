@@ -8,9 +8,11 @@ import java.lang.reflect.Modifier;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pins the cases over which a user's program can write a {@code switch} without a {@code default}. */
+@Tag("long")
 class PublishedCasesTest {
     private static final String ROOT = "io.ringleader.";
 

@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ class MainTest extends CommandHarness {
     @TempDir
     Path directory;
 
+    @Tag("slow")
     @Test
     void simulateWritesWhatHappened() throws Exception {
         Path trace = directory.resolve("run.trace");
@@ -201,6 +203,7 @@ class MainTest extends CommandHarness {
      * The name of a node gets another address, for example when its container is replaced. By default, Java would use
      * the old address for 30 s.
      */
+    @Tag("slow")
     @Test
     void aNodeIsFoundAsSoonAsItsNameHasAnotherAddress() throws Exception {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.2 moving.test\n");

@@ -24,11 +24,13 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterTry;
 import net.jqwik.api.lifecycle.BeforeTry;
 
 /** Cuts and damages random logs and snapshots, as a power loss or a bad disk does. */
 @PropertyDefaults(tries = 150, shrinking = ShrinkingMode.OFF)
+@Tag("long")
 class DamagedFilesPropertyTest {
     private static final Logger WARNINGS = Logger.getLogger(LogFile.class.getName());
     private static final int SECTOR_BYTES = 512;

@@ -28,12 +28,14 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs replicas with real threads, files and sockets. */
 @Timeout(120)
+@Tag("slow")
 class ReplicaTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -27,6 +27,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -206,6 +207,7 @@ class HttpPortTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aSilentConnectionIsClosed() throws IOException {
         try (Socket silent = begin("");
@@ -229,6 +231,7 @@ class HttpPortTest {
         assertThat(livez(1)).startsWith("HTTP/1.1 200 ");
     }
 
+    @Tag("slow")
     @Test
     void aClientThatDoesNotReadIsDisconnectedAtLast() throws IOException {
         NodeFacts.Queue large = new NodeFacts.Queue("x".repeat(50 << 20), 1, 1);
@@ -244,6 +247,7 @@ class HttpPortTest {
     }
 
     /** There are more clients than the port accepts at the same time, so it must notice when a client leaves. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -309,6 +313,7 @@ class HttpPortTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aPageIsNotifiedWhenANodeStandsStill() throws IOException {
         inspections.put(3, answer -> {});
@@ -317,6 +322,7 @@ class HttpPortTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void eventsOfRaftAreSentWhileAPageListens() throws Exception {
         try (BufferedReader page = listen(1, "/events")) {

@@ -13,6 +13,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /**
  * Checks that random bytes never make the reader throw, exceed its limits or hang. The calls of the reader must not
@@ -53,6 +54,7 @@ class BinaryProtocolFuzzTest {
         assertThat(calls).isSubsetOf("answer", "refused", "version", "close");
     }
 
+    @Tag("long")
     @Property(tries = 5000)
     void mutatedSessionsHaveOneOutcome(@ForAll("sessions") byte[] session, @ForAll long seed) {
         Random random = new Random(seed);

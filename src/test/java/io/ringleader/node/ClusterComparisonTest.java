@@ -60,6 +60,7 @@ class ClusterComparisonTest {
         cluster.awaitEqualReplicas();
     }
 
+    @Tag("long")
     @Test
     void aFollowerWithWrongMemoryIsReplaced() {
         OneThreadCluster cluster = OneThreadCluster.running(1);

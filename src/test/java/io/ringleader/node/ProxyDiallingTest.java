@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -300,6 +301,7 @@ class ProxyDiallingTest {
         assertThat(proxy.proxy.facts().refusedLinks()).isZero();
     }
 
+    @Tag("long")
     @Test
     void aRefusalBehindABalancerCountsWithoutGapsUntilTheNodeIsGone() {
         OneThreadCluster cluster = withUserShop(18);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -152,6 +153,7 @@ class RoundTripsTest {
                 .isLessThan(inTurn);
     }
 
+    @Tag("long")
     @Test
     void transactionsWithAHotKeyAreServedAboutInTheOrderOfArrival() {
         Clients clients = new Clients(20, 4_000, this::transactionWithTheHotKey);

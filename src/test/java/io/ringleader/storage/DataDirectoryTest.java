@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -178,6 +179,7 @@ class DataDirectoryTest {
         assertFails(() -> open("c", 2), DataDirectoryException.class, "is damaged");
     }
 
+    @Tag("slow")
     @Test
     void anOpenDirectoryIsRefusedToAnotherProcess() throws Exception {
         DataDirectory held = open("c", 1);
@@ -188,6 +190,7 @@ class DataDirectoryTest {
         assertThat(openInAnotherProcess()).isEqualTo(DataDirectoryHolder.OPENED);
     }
 
+    @Tag("slow")
     @Test
     void severalProcessesMayReadADirectoryWhileItsNodeIsStopped() throws Exception {
         open("c", 1).close();

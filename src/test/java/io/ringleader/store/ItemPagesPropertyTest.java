@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 class ItemPagesPropertyTest {
     private static final long NO_LIMIT = Long.MAX_VALUE;
@@ -81,6 +82,7 @@ class ItemPagesPropertyTest {
         assertThat(items.count()).isEqualTo(model.size());
     }
 
+    @Tag("long")
     @Property(tries = 25)
     void everyItemKeepsItsBytesWhateverHappensToOthers(@ForAll long seed) {
         Random random = new Random(seed);

@@ -16,6 +16,7 @@ import java.util.Set;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 class ItemTablePropertyTest {
@@ -51,6 +52,7 @@ class ItemTablePropertyTest {
         return table.find(bytes, 0, bytes.length, hash);
     }
 
+    @Tag("long")
     @Property(tries = 300)
     void theTableBehavesLikeAMap(@ForAll long seed, @ForAll @IntRange(min = 1, max = 40) int distinctHashes) {
         Random random = new Random(seed);

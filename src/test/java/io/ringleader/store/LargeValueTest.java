@@ -18,6 +18,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +89,7 @@ class LargeValueTest {
         assertThat(restored.digest()).isEqualTo(driver.store.digest());
     }
 
+    @Tag("long")
     @Test
     void changesReachTheValueButNoCapture() {
         driver.given(set("source of spare pieces", text(1_000_000)));

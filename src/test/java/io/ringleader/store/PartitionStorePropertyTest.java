@@ -13,6 +13,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 class PartitionStorePropertyTest {
     private static final int PARTITION = 7;
@@ -22,6 +23,7 @@ class PartitionStorePropertyTest {
         return Step.logs();
     }
 
+    @Tag("long")
     @Property(tries = 1500)
     void theStoreBehavesLikeTheNaiveModel(@ForAll("logs") List<Step> steps) {
         StoreBesideModel both = new StoreBesideModel();
@@ -29,6 +31,7 @@ class PartitionStorePropertyTest {
         assertThat(both.appliedIndex()).isEqualTo(steps.size());
     }
 
+    @Tag("long")
     @Property(tries = 400)
     void aReplicaRestoredFromSnapshotsStaysEqual(@ForAll("logs") List<Step> steps, @ForAll long seed) {
         Random random = new Random(seed);
@@ -60,6 +63,7 @@ class PartitionStorePropertyTest {
         assertThat(held).hasSizeLessThanOrEqualTo(steps.size());
     }
 
+    @Tag("long")
     @Property(tries = 400)
     void aCaptureIsTheStateOfItsIndexWhateverIsAppliedLater(@ForAll("logs") List<Step> steps, @ForAll long seed) {
         Random random = new Random(seed);

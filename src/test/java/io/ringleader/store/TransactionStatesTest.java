@@ -2,6 +2,7 @@ package io.ringleader.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TransactionStatesTest {
@@ -15,6 +16,7 @@ class TransactionStatesTest {
         assertThat(new TransactionStates(3, 1, 0).visitAll()).isGreaterThan(10_000);
     }
 
+    @Tag("long")
     @Test
     void aTransactionRefusedByOneIsDoneNowhere() {
         assertThat(new TransactionStates(2, 2, 0b10).visitAll()).isGreaterThan(1_000);

@@ -34,7 +34,7 @@ public final class NamedTests {
     private NamedTests() {}
 
     /**
-     * Returns the unit tests of {@code make test}, such as {@code raft.RaftTest#aLeader...}. Leaves out the tests of this
+     * Returns the unit tests that are not long, such as {@code raft.RaftTest#aLeader...}. Leaves out the tests of this
      * package, which compile mutants themselves.
      */
     static SortedSet<String> fast() {

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -98,6 +99,7 @@ class EarlierReleasesTest {
         assertThat(timeToLive("later", backUpData())).isCloseTo(atTheStop, Duration.ofMinutes(1));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"52385c93", "f324e32c", "dc3a17da", "108eb9ce", "0994f9ee", "e0efea9b"})
     void aLogWithEvictionsInAReusedSegmentHasTheItemsOfItsBackup(String commit) throws IOException {

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ class FirstFormatsTest {
                 Base64.getEncoder().encodeToString(item.value()));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({"cluster.zip, 600, 1, 2", "cluster.zip, 600, 3, 1", "snapshots.zip, 53, 3, 1"})
     void aMajorityOfTheNodesHasAllItems(String archive, int count, int one, int other) throws IOException {

@@ -33,9 +33,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class StoppedClusterTest {
     /** With so many keys, the log of each partition is read in several pieces. */
     private static final int KEYS = 300;

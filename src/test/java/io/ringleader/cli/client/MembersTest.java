@@ -14,6 +14,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ class MembersTest {
     }
 
     /** The second case hides the ids that release 0.5.0 lacks. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"", "STAT (process|cluster)_id .*"})
     void aLoadBalancerLeadsToAllNodes(String hidden) throws Exception {

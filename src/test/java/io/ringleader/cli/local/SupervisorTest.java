@@ -14,11 +14,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the {@link Supervisor} with real processes. */
 @Timeout(120)
+@Tag("slow")
 class SupervisorTest {
     private static final Supervisor.Timing FAST = new Supervisor.Timing(20, 100, 20_000, 10, 40, 60_000);
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -60,6 +61,7 @@ class LogOutputTest {
         output.awaitWritten();
     }
 
+    @Tag("slow")
     @Test
     void theEndOfTheProcessWaitsForAFullPipeOnlyBriefly() {
         log(1);

@@ -15,8 +15,11 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
+@net.jqwik.api.Tag("long")
 class CheckerPropertyTest {
     private static Verdict judge(History history, Options options) {
         return Checker.memcached(options.settings()).check(history);

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 class ModelCheckerTest {
     private static final Logger log = LoggerFactory.getLogger(ModelCheckerTest.class);
     private static final int MAX_STATES = 40_000_000;
-    private static final String SMALL_WORLDS = "REPLICATION|REPORTS_OF_THREE|FIGURE_8|CHANGE_OF_ONE";
+    private static final String SMALL_WORLDS = "REPORTS_OF_THREE|FIGURE_8|CHANGE_OF_ONE";
 
     @ParameterizedTest
     @EnumSource(mode = Mode.MATCH_ANY, names = SMALL_WORLDS)
@@ -60,6 +60,7 @@ class ModelCheckerTest {
 
     // ---- the checker finds mistakes
 
+    @Tag("long")
     @Test
     void aVoteThatIsNotWrittenIsFound() {
         Bounds bounds = Bounds.of(3, 1, 2).with(Budget.CRASHES, 1);

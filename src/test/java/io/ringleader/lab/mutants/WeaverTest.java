@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ class WeaverTest {
         }
     }
 
+    @Tag("long")
     @Test
     void allFaultsOfThePastCompileTogether() throws IOException {
         Weaver.weaveFaults(Mutant.faults(), ChangedClasses.CLASS_PATH, directory);

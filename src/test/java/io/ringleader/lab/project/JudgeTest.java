@@ -16,12 +16,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code -Dproject.seeds=3000} tries the correct solutions with more seeds. */
+@Tag("slow")
 class JudgeTest {
     private static final int SEEDS = Integer.getInteger("project.seeds", 9);
     private static final Path SOLUTIONS = Path.of("src/test/resources/project");

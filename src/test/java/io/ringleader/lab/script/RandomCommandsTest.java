@@ -6,9 +6,11 @@ import io.ringleader.lab.script.ScriptWords.ScriptError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Readers of the page of {@code make play} may type any command. No command may break the real Raft. */
+@Tag("long")
 class RandomCommandsTest {
     private static final int SEEDS = 150;
     private static final int LINES = 120;

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /** Simulates whole clusters with a fixed set of seeds. {@code make sim SEED=n} repeats a single seed. */
 class SimulationTest {
-    private static final int SEEDS_OF_SHORT_TEST = 11;
+    private static final int SEEDS_OF_SHORT_TEST = 2;
+    private static final int FIRST_SEED_OF_COVERAGE = 12;
     private static final int SEEDS = 140;
     private static final int SEEDS_RUN_TWICE = 5;
     /** Each change of the product changes what the seeds do, so a few rare situations may be missing by chance. */
@@ -33,8 +34,15 @@ class SimulationTest {
 
     @Tag("long")
     @Test
+    void noFurtherRunBreaksAProperty() {
+        int first = 1 + SEEDS_OF_SHORT_TEST;
+        requireGoodRuns(first, FIRST_SEED_OF_COVERAGE - first);
+    }
+
+    @Tag("long")
+    @Test
     void nearlyEverySituationHappensWithoutAViolation() {
-        Coverage sum = requireGoodRuns(1 + SEEDS_OF_SHORT_TEST, SEEDS);
+        Coverage sum = requireGoodRuns(FIRST_SEED_OF_COVERAGE, SEEDS);
         List<String> expected = Simulation.expectedCoverage();
         assertThat(sum.missing(expected))
                 .as("what never happened in all these runs")

@@ -15,12 +15,14 @@ import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /** Tests that a slow cluster keeps its leaders, and that this patience does not delay the fail-over of a fast cluster. */
+@Tag("long")
 class SlowClusterTest {
     private static final long SEED = 1;
     private static final long PAST_MILLIS = 20_000;

@@ -29,10 +29,12 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sends random and damaged messages on a link. An exception or a broken rule on any loop of any node fails the test. */
+@Tag("long")
 class LinkFuzzTest {
     private static final int MESSAGES = 4_000;
     private static final String MARK = "\u001b[31mforged";

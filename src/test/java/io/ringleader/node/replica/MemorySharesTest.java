@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes with heaps of different sizes, in a simulated cluster of one partition. */
@@ -190,6 +191,7 @@ class MemorySharesTest {
         }
     }
 
+    @Tag("long")
     @Test
     void aNewDiskCostsAFullCacheOfTinyItemsAlmostNothing() {
         OneThreadCluster cache = OneThreadCluster.running(1, options -> {

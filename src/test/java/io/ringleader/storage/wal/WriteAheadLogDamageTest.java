@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -69,6 +70,7 @@ class WriteAheadLogDamageTest {
         assertThat(written.get(1).entries()).hasSize(BATCHES);
     }
 
+    @Tag("long")
     @Test
     void everyBitFlipInAnAcknowledgedBatchThatIsNotTheLastIsReported() {
         for (String path : disk.paths()) {
