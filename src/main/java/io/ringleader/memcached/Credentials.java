@@ -5,6 +5,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The users that may log in, with the text or the binary protocol. Any thread may use this object.
@@ -15,9 +16,11 @@ import java.util.Map;
 public final class Credentials {
     private record User(byte[] name, byte[] password) {}
 
-    private volatile List<User> users;
+    /** Shared with the objects that {@link #forClient} returns, so that {@link #set} reaches open connections. */
+    private final AtomicReference<List<User>> users;
 
     private final boolean areRequired;
+    private final boolean trustsLocalClients;
 
     /** @param passwords see {@link #set} */
     public Credentials(Map<String, String> passwords) {
@@ -26,8 +29,24 @@ public final class Credentials {
 
     /** @param areRequired false if clients are served without a login, too */
     public Credentials(Map<String, String> passwords, boolean areRequired) {
-        this.areRequired = areRequired;
+        this(new AtomicReference<>(), areRequired, false);
         set(passwords);
+    }
+
+    private Credentials(AtomicReference<List<User>> users, boolean areRequired, boolean trustsLocalClients) {
+        this.users = users;
+        this.areRequired = areRequired;
+        this.trustsLocalClients = trustsLocalClients;
+    }
+
+    /** Returns the same users, but clients on loopback and on unix sockets need no login. */
+    public Credentials trustingLocalClients() {
+        return new Credentials(users, areRequired, true);
+    }
+
+    /** Returns the rules for one connection. A trusted client may still log in, so its password never becomes an item. */
+    public Credentials forClient(boolean isLocal) {
+        return trustsLocalClients && isLocal ? new Credentials(users, false, true) : this;
     }
 
     public boolean areRequired() {
@@ -36,7 +55,7 @@ public final class Credentials {
 
     /** Whether there is such a user. Used only if logins are optional, because it tells which names exist. */
     boolean knows(byte[] name) {
-        return users.stream().anyMatch(user -> Arrays.equals(name, user.name));
+        return users.get().stream().anyMatch(user -> Arrays.equals(name, user.name));
     }
 
     /**
@@ -45,17 +64,17 @@ public final class Credentials {
      * @param passwords the password of each user name. Names and passwords are compared as UTF-8
      */
     public void set(Map<String, String> passwords) {
-        users = passwords.entrySet().stream()
+        users.set(passwords.entrySet().stream()
                 .map(user -> new User(
                         user.getKey().getBytes(StandardCharsets.UTF_8),
                         user.getValue().getBytes(StandardCharsets.UTF_8)))
-                .toList();
+                .toList());
     }
 
     /** Whether there is such a user and this is the password. */
     boolean accept(byte[] name, byte[] password) {
         boolean accepted = false;
-        for (User user : users) {
+        for (User user : users.get()) {
             // Always compare both the name and the password, with every user, so that the time does not depend on the
             // result.
             boolean sameName = MessageDigest.isEqual(name, user.name);
@@ -95,6 +114,6 @@ public final class Credentials {
     /** Contains no names or passwords, because this text may be logged. */
     @Override
     public String toString() {
-        return "Credentials of " + users.size() + " users";
+        return "Credentials of " + users.get().size() + " users";
     }
 }

@@ -65,6 +65,11 @@ public interface Connection {
         throw new UnsupportedOperationException("This connection keeps its handler.");
     }
 
+    /** Returns whether the other end is known to have a loopback address or a unix socket. */
+    default boolean isLocal() {
+        return false;
+    }
+
     /** Returns the address of the other end, for messages. */
     String remoteAddress();
 }

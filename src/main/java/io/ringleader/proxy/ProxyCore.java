@@ -19,7 +19,6 @@ import io.ringleader.gateway.session.NodeQueries;
 import io.ringleader.gateway.transaction.Coordinator;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.LoopRef;
-import io.ringleader.memcached.Credentials;
 import io.ringleader.memcached.MemcachedNames;
 import io.ringleader.memcached.SlabStats;
 import io.ringleader.memcached.StatsLines;
@@ -74,9 +73,6 @@ final class ProxyCore implements NodeQueries {
         version = env.process().get().get("version");
         LoopRef<Router.Sender> links = new LoopRef<>(env.loop());
         links.set(sender);
-        Optional<Credentials> credentials = options.passwords().isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Credentials(options.passwords(), true));
         Gateway gateway = new Gateway(
                 limits(options, sizes),
                 new Gateway.Host(
@@ -84,7 +80,7 @@ final class ProxyCore implements NodeQueries {
                         id,
                         ticket.incarnation(),
                         () -> false,
-                        credentials,
+                        options.credentials(),
                         Optional.empty(),
                         stats),
                 // Nodes accept a proxy only when all nodes know proxies, and so all earlier features.

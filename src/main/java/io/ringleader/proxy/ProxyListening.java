@@ -7,8 +7,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The TCP addresses and the unix sockets at which a proxy listens for clients. */
-public record ProxyListening(List<HostPort> addresses, List<Listening.LocalSocket> sockets) {
+/**
+ * The TCP addresses and the unix sockets at which a proxy listens for clients.
+ *
+ * @param trustsLocalClients whether clients on loopback and on unix sockets need no login
+ */
+public record ProxyListening(
+        List<HostPort> addresses, List<Listening.LocalSocket> sockets, boolean trustsLocalClients) {
     /** Copies the lists. */
     public ProxyListening {
         addresses = List.copyOf(addresses);

@@ -4,6 +4,7 @@ import io.ringleader.config.Budgets;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Limits;
 import io.ringleader.config.Schema;
+import io.ringleader.memcached.Credentials;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +46,7 @@ public record ProxyOptions(
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                new ProxyListening(List.of(listen), List.of()),
+                new ProxyListening(List.of(listen), List.of(), false),
                 passwords,
                 heapBytes,
                 maxConnections);
@@ -63,6 +64,20 @@ public record ProxyOptions(
     public ProxyOptions withZone(String name) {
         return new ProxyOptions(
                 servers, onlyServers, cluster, Optional.of(name), listen, passwords, heapBytes, maxConnections);
+    }
+
+    public ProxyOptions withTrustedLocalClients() {
+        ProxyListening trusting = new ProxyListening(listen.addresses(), listen.sockets(), true);
+        return new ProxyOptions(servers, onlyServers, cluster, zone, trusting, passwords, heapBytes, maxConnections);
+    }
+
+    /** Returns the accounts of clients; empty if there are no logins. */
+    Optional<Credentials> credentials() {
+        if (passwords.isEmpty()) {
+            return Optional.empty();
+        }
+        Credentials required = new Credentials(passwords);
+        return Optional.of(listen.trustsLocalClients() ? required.trustingLocalClients() : required);
     }
 
     /** Returns the limits for the largest values that the heap allows. The networks need them before any node has answered. */

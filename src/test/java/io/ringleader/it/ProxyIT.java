@@ -124,9 +124,35 @@ class ProxyIT {
         Children.signal(proxy.process.toHandle(), "HUP");
         proxy.awaitReady();
         try (SocketClient client = proxy.connect()) {
+            assertThat(client.command("mg some-key")).isEqualTo("CLIENT_ERROR unauthenticated");
             assertThat(client.set("login", "ann pear")).isEqualTo("CLIENT_ERROR authentication failure");
             assertThat(client.set("login", "ann apple")).isEqualTo("STORED");
             assertThat(client.command("mg k")).isEqualTo("EN");
+        }
+    }
+
+    @Test
+    void aProxyLogsInForTrustedClientsOnLoopbackAndOnASocket() throws IOException {
+        Path users = Files.writeString(processes.directory().resolve("users"), "ann:apple\n");
+        Path socket = users.resolveSibling("socket");
+        int port = Ports.free();
+        String servers = "--servers=localhost:" + singleNode("-Y" + users).getPort();
+        String listen = "--listen=127.0.0.1:" + port + "," + socket;
+        processes.start(
+                Processes.java(64, "proxy", servers, listen, "--auth-file=" + users, "--trust-local-clients"),
+                users.resolveSibling("proxy.log"));
+        Await.untilPasses("the proxy serves", Children.PATIENCE, () -> {
+            try (SocketClient client = new SocketClient(port)) {
+                assertThat(client.set("k", "v")).isEqualTo("STORED");
+            }
+        });
+        try (SocketClient client = new SocketClient(port)) {
+            assertThat(client.set("login", "ann apple")).isEqualTo("STORED");
+            assertThat(client.get("login")).as("the password as an item").isEmpty();
+        }
+        try (SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            client.write(US_ASCII.encode("mg k v\r\nquit\r\n"));
+            assertThat(Channels.newInputStream(client)).hasContent("VA 1\r\nv\r\n");
         }
     }
 

@@ -15,6 +15,7 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.loop.Clock;
+import io.ringleader.proxy.ProxyOptions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -189,6 +190,15 @@ class ProxyTest {
         assertThat(proxy.client().ask(TextClient.set("login", 0, "ann " + password)))
                 .contains(answer);
         assertThat(proxy.client().ask("get some-key")).contains("ERROR");
+    }
+
+    @Test
+    void aClientOnAnotherMachineMustLogInEvenIfLocalClientsAreTrusted() {
+        OneThreadCluster cluster = allowing(9, options -> options.passwords = Map.of("ann", "apple"));
+        TextClient client = new SimProxy(cluster, 1, ProxyOptions::withTrustedLocalClients).client();
+        assertThat(client.ask("delete some-key")).isEqualTo("CLIENT_ERROR unauthenticated");
+        assertThat(client.ask(TextClient.set("login", 0, "ann apple"))).isEqualTo("STORED");
+        assertThat(client.ask("delete some-key")).isEqualTo("NOT_FOUND");
     }
 
     @Test

@@ -81,6 +81,12 @@ public final class ProxyCommand extends Subcommand {
                             + " one of these users. SIGHUP reads the file again.")
     private Optional<Path> authFile = Optional.empty();
 
+    @Option(
+            names = "--trust-local-clients",
+            description = "With --auth-file: clients on loopback and on unix sockets need no login. This includes"
+                    + " everybody whom a tunnel or a service mesh forwards from loopback.")
+    private boolean trustsLocalClients;
+
     @Option(names = "--exit-with-parent", hidden = true, description = "Exit when standard input ends.")
     private boolean exitWithParent;
 
@@ -134,6 +140,10 @@ public final class ProxyCommand extends Subcommand {
     }
 
     private ProxyListening listening() {
+        if (trustsLocalClients && authFile.isEmpty()) {
+            throw new IllegalArgumentException("--trust-local-clients: add --auth-file. Without it, the proxy has no"
+                    + " login for the nodes, and serves clients at all addresses without a login.");
+        }
         int mode = parse("--unix-mask", socketMode, OptionValues::fileMode);
         return new ProxyListening(
                 ListenOptions.withoutRepeats(entries(listen)
@@ -144,7 +154,8 @@ public final class ProxyCommand extends Subcommand {
                         .filter(ProxyCommand::isPath)
                         .map(text -> new Listening.LocalSocket(parse("--listen", text, OptionValues::socketPath), mode))
                         .distinct()
-                        .toList());
+                        .toList(),
+                trustsLocalClients);
     }
 
     /** A text such as {@code tcp://a:1} or {@code unix:/run/a} is a wrong address, and must not create a file. */

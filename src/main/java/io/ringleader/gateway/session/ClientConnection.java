@@ -42,8 +42,13 @@ final class ClientConnection {
 
     void onOpen(Connection opened, long nowNanos) {
         socket = opened;
+        input.onOpen(opened);
         isOpen = true;
         lastInputNanos = nowNanos;
+    }
+
+    boolean mustLogIn() {
+        return input.mustLogIn();
     }
 
     Connection socket() {

@@ -1,7 +1,6 @@
 package io.ringleader.gateway.session;
 
 import io.ringleader.budget.Budget;
-import io.ringleader.memcached.Credentials;
 import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
 import java.nio.ByteBuffer;
@@ -58,11 +57,9 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
     @Override
     public void onOpen(Connection connection) {
         long nowNanos = services.clock().monotonicNanos();
-        boolean mustLogIn =
-                services.credentials().filter(Credentials::areRequired).isPresent();
         client.onOpen(connection, nowNanos);
         services.sessions().add(this);
-        services.admission().enter(this, mustLogIn, nowNanos);
+        services.admission().enter(this, client.mustLogIn(), nowNanos);
     }
 
     @Override

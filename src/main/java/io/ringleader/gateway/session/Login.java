@@ -52,11 +52,14 @@ final class Login {
         });
     }
 
-    /** Counts a command if the node has passwords, but the client has not logged in. Logs the first such command. */
+    /**
+     * Counts a command if there are passwords, but the client has not logged in. If logins are optional for all clients, logs the
+     * first such command. The trusted clients of a proxy are not logged, because they are never meant to log in.
+     */
     void countIfAnonymous() {
         if (services.credentials().isPresent() && user.isEmpty()) {
             services.stats().onUnauthenticated();
-            if (!isReported) {
+            if (!isReported && !services.credentials().get().areRequired()) {
                 isReported = true;
                 services.admission().report("Serving", session, "It has not logged in.", client.lastInputNanos());
             }

@@ -2,10 +2,13 @@ package io.ringleader.gateway.session;
 
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.memcached.Credentials;
 import io.ringleader.memcached.Protocol;
 import io.ringleader.memcached.RequestHandler;
 import io.ringleader.memcached.TextProtocol;
+import io.ringleader.net.Connection;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * Reads the input of one client connection, and knows whether the client has already sent more.
@@ -15,6 +18,8 @@ import java.nio.ByteBuffer;
  */
 final class SessionInput {
     private final ClientServices services;
+
+    private Optional<Credentials> credentials;
 
     /** Null before the first byte, which selects the protocol, and after the parser was passed on. */
     private Protocol protocol;
@@ -29,6 +34,15 @@ final class SessionInput {
 
     SessionInput(ClientServices services) {
         this.services = services;
+        credentials = services.credentials();
+    }
+
+    void onOpen(Connection connection) {
+        credentials = credentials.map(all -> all.forClient(connection.isLocal()));
+    }
+
+    boolean mustLogIn() {
+        return credentials.filter(Credentials::areRequired).isPresent();
     }
 
     /** See {@link Protocol#consume}. */
@@ -36,7 +50,7 @@ final class SessionInput {
         if (protocol == null && in.hasRemaining()) {
             protocol = hasPassedOn
                     ? services.memory().takeParser(services.limits())
-                    : Protocol.of(in.get(in.position()), services.limits(), services.credentials());
+                    : Protocol.of(in.get(in.position()), services.limits(), credentials);
         }
         if (protocol == null) {
             return 0;

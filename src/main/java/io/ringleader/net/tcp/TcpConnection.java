@@ -8,7 +8,10 @@ import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
+import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -626,6 +629,21 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         Invariant.rethrowViolation(e);
         log.error("Closing {}: its handler threw an exception.", remoteAddress, e);
         close("its handler failed: " + e);
+    }
+
+    @Override
+    public boolean isLocal() {
+        try {
+            return isLocal(channel.getRemoteAddress());
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
+    static boolean isLocal(SocketAddress address) {
+        return address instanceof InetSocketAddress inet
+                ? inet.getAddress().isLoopbackAddress()
+                : address instanceof UnixDomainSocketAddress;
     }
 
     @Override

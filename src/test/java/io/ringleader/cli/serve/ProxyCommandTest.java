@@ -43,6 +43,12 @@ class ProxyCommandTest {
     }
 
     @Test
+    void trustingLocalClientsNeedsAFileWithLogins() {
+        assertThatThrownBy(() -> checked("--servers=a", "--trust-local-clients"))
+                .hasMessageStartingWith("--trust-local-clients: add --auth-file");
+    }
+
+    @Test
     void aPathThatIsTooLongForASocketIsRefused() {
         assertThatThrownBy(() -> checked("--servers=a", "--listen=/" + "a".repeat(102)))
                 .hasMessageContainingAll("--listen: ", "Use a shorter path");
