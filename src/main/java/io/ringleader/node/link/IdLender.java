@@ -16,6 +16,7 @@ import java.util.Set;
  *
  * <p>But a proxy behind a load balancer has only one link. So other nodes pass a request on to the leader. All nodes also
  * announce the ids of their links. Otherwise the leader, or its successor, would take these ids for free.
+ * {@link RemoteLinks} uses the same announcements.
  */
 final class IdLender {
     /** After a start or an outage, running proxies get this long to name their ids before this node lends any. */
@@ -27,7 +28,7 @@ final class IdLender {
      */
     private static final long DIRECT_NANOS = 500 * Clock.NANOS_PER_MILLI;
 
-    private static final int ANNOUNCE_TICKS = 10;
+    static final int ANNOUNCE_TICKS = 10;
 
     /** A link without an id. */
     interface Borrower {
@@ -40,12 +41,17 @@ final class IdLender {
     /** A borrower whose request this node passes on, and when it does so next. */
     private record Waiting(Borrower borrower, long dueNanos) {}
 
+    final RemoteLinks remote = new RemoteLinks();
+
     private final IdPool pool;
     private final Clock clock;
     private final LoopRef<LinkBridge> bridge;
 
     /** By the number of the link. */
     private final Map<Integer, Waiting> waiting = new HashMap<>();
+
+    /** The ids of the proxies that this node hears. */
+    private Set<Integer> heard = Set.of();
 
     /** The term in which this node leads partition 0; otherwise 0. */
     private long leadingTerm;
@@ -81,8 +87,18 @@ final class IdLender {
      */
     void tick(Set<Integer> linked, boolean hasLinks) {
         pool.tick(linked);
+        remote.tick();
         if (++ticks % ANNOUNCE_TICKS == 0 && hasLinks) {
-            announce(new IdMessage.InUse(IdPool.toBits(linked)));
+            announce(new IdMessage.InUse(IdPool.toBits(heard)));
+        }
+    }
+
+    /** Announces each change at once, because the locks of a failed proxy stay as long as any node seems to hear it. */
+    void onHeard(Set<Integer> ids) {
+        if (!ids.equals(heard)) {
+            heard.stream().filter(id -> !ids.contains(id)).forEach(remote::onLostHere);
+            heard = ids;
+            announce(new IdMessage.InUse(IdPool.toBits(heard)));
         }
     }
 
@@ -129,6 +145,7 @@ final class IdLender {
         if (message instanceof IdMessage.InUse inUse) {
             hearsUntilTick = ticks + 2 * ANNOUNCE_TICKS;
             pool.onUse(inUse.ids());
+            remote.onAnnounced(node, inUse.ids());
         } else if (message instanceof IdMessage.Borrow borrow && hasBeenLenderFor(DIRECT_NANOS)) {
             // A new leader waits, because the proxy may be about to ask it directly, and would then take two ids.
             take(borrow.usedElsewhere()).ifPresent(id -> {
@@ -150,7 +167,11 @@ final class IdLender {
     /** Announces the id at once, because this node may fail before the proxy has named the id on any link. */
     private OptionalInt take(BitSet usedElsewhere) {
         OptionalInt id = pool.take(usedElsewhere, leadingTerm);
-        id.ifPresent(taken -> announce(new IdMessage.InUse(IdPool.toBits(List.of(taken)))));
+        id.ifPresent(taken -> {
+            BitSet ids = IdPool.toBits(List.of(taken));
+            ids.or(IdPool.toBits(heard)); // each announcement replaces the previous announcement
+            announce(new IdMessage.InUse(ids));
+        });
         return id;
     }
 

@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /** Accepts the links of proxies, knows which link has which id, and passes on their requests and results. Runs on the client loop. */
 public final class ProxyLinks implements NodeAdmin.Links, TransactionResolver.Proxies, LinkBridge.Listener {
@@ -153,7 +154,13 @@ public final class ProxyLinks implements NodeAdmin.Links, TransactionResolver.Pr
         if (link.ticket() != null) {
             byId.remove(link.ticket().id(), link); // a newer link may have taken over the id
             proxyCount = byId.size();
+            reportHeard();
         }
+    }
+
+    private void reportHeard() {
+        lender.onHeard(
+                byId.keySet().stream().filter(id -> byId.get(id).isHeard()).collect(Collectors.toSet()));
     }
 
     @Override
@@ -177,6 +184,7 @@ public final class ProxyLinks implements NodeAdmin.Links, TransactionResolver.Pr
             }
         });
         expect(links.stream().allMatch(this::getsItsResults), "each open link with an id gets the results for this id");
+        reportHeard();
         lender.tick(byId.keySet(), !links.isEmpty());
         open.removeOlderThan(nowNanos - sizes.electionMaxMillis() * Clock.NANOS_PER_MILLI);
         isTicking = !links.isEmpty() || !open.isEmpty() || lender.hearsOfProxies();
@@ -231,6 +239,7 @@ public final class ProxyLinks implements NodeAdmin.Links, TransactionResolver.Pr
         ids.onUse(ticket.id());
         lender.forget(link);
         link.welcome(ticket, report.led());
+        reportHeard();
     }
 
     @Override
@@ -242,7 +251,10 @@ public final class ProxyLinks implements NodeAdmin.Links, TransactionResolver.Pr
     @Override
     public boolean isHeard(int id, long incarnation) {
         AcceptedLink link = byId.get(id);
-        return link != null && link.isHeard() && link.ticket().incarnation() == incarnation;
+        if (link != null && link.isHeard()) {
+            return link.ticket().incarnation() == incarnation;
+        }
+        return lender.remote.isHeard(id, services.router().routes::reaches);
     }
 
     // ---- requests and results

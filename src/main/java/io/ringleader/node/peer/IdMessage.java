@@ -7,7 +7,7 @@ import java.util.BitSet;
  * lends the ids. Bit 0 of a set stands for the first id of proxies.
  */
 public sealed interface IdMessage {
-    /** The sender has links with these ids, or has just lent them. */
+    /** The sender hears the proxies with these ids and no other proxies. It adds an id that it has just lent. */
     record InUse(BitSet ids) implements IdMessage {}
 
     /**
