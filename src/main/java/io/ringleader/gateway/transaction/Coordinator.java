@@ -13,11 +13,11 @@ import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.Ballot.Outcome;
+import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
 import io.ringleader.store.command.Vote;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,7 +31,6 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -123,13 +122,6 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
     /** A transaction stays in the {@link KeyQueues} for at most 1 / QUEUING_SHARE of its time. */
     private static final int QUEUING_SHARE = 4;
-    /**
-     * From this attempt on, the coordinator asks one participant after the other, in ascending order of the partitions.
-     * Suppose two transactions need the same keys in two partitions. If each transaction locks one of the keys, neither
-     * gets both, and both have to try again. In ascending order, both transactions need the same key first, and only
-     * the transaction that gets this key goes on to the other key.
-     */
-    private static final int ORDERLY_FROM = 4;
 
     /** A transaction of a client, from its first attempt to the reply to the client. */
     private final class Transaction implements Budget.Waiter {
@@ -144,8 +136,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         /** Null until the transaction has its memory. */
         KeyQueues.Place place;
 
-        /** The partitions in which an attempt has met a lock. */
-        final BitSet contended = new BitSet(0);
+        final PrepareOrder order;
 
         TransactionAttempt attempt;
         int attempts;
@@ -162,6 +153,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         Transaction(TransactionPlan plan, Client client, long nowNanos) {
             this.plan = plan;
             this.client = client;
+            order = new PrepareOrder(plan);
             beganNanos = nowNanos;
             nameIsFree = plan.nameIn() == TransactionPlan.NO_NAME;
         }
@@ -211,6 +203,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private final Clock clock;
     private final RandomGenerator random;
     private final Router router;
+    private final long voteWaitMaxNanos;
 
     private final Set<Transaction> transactions = new LinkedHashSet<>();
     /** By number: the attempts that are not finished. An attempt is finished when all participants know its outcome. */
@@ -264,6 +257,9 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         this.clock = clock;
         this.random = random;
         this.router = router;
+        voteWaitMaxNanos = ChannelIds.mayBeProxy(settings.self)
+                ? LockTimes.proxyWithdraws(settings.timeoutNanos)
+                : LockTimes.commandsFail(settings.timeoutNanos);
         budget = new Budget(settings.memory, loop, settings.timeoutNanos / 2).withStuckLanes(router.status::isSilent);
         waitingBytes = new long[router.partitions()];
         unfinishedIn =
@@ -355,7 +351,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
                 id,
                 transaction.plan,
                 takenBytes,
-                order(transaction),
+                transaction.order.next(router.status::isSilent),
                 this,
                 () -> conclude(transaction, id),
                 clock.monotonicNanos());
@@ -366,27 +362,6 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         ofAttempts.put(id.number(), transaction);
         transaction.unfinishedAttempts++;
         transaction.attempt.begin();
-    }
-
-    /**
-     * Returns the participants in the order in which they are asked, one after the other; empty if all are asked at
-     * once. First comes the participant that stores the transaction's name, because its vote can end the transaction
-     * immediately. Next come the participants that do not answer now. If they came last, the keys of all other
-     * participants would stay locked while the coordinator waits. For the same reason, the participants with contended
-     * keys follow.
-     */
-    private int[] order(Transaction transaction) {
-        int[] partitions = transaction.plan.partitions();
-        int[] silent = Arrays.stream(partitions).filter(router.status::isSilent).toArray();
-        if (silent.length == 0 && transaction.attempts < Marks.size("first orderly attempt", 1, ORDERLY_FROM)) {
-            return silent;
-        }
-        IntStream name =
-                IntStream.of(transaction.plan.nameIn()).filter(partition -> partition != TransactionPlan.NO_NAME);
-        return Stream.of(name, Arrays.stream(silent), transaction.contended.stream(), Arrays.stream(partitions))
-                .flatMapToInt(each -> each)
-                .distinct()
-                .toArray();
     }
 
     // ---- from attempts
@@ -409,7 +384,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
     @Override
     public int lockWaitMillis() {
-        return (int) (settings.timeoutNanos / 2 / Clock.NANOS_PER_MILLI);
+        return (int) (LockTimes.commandsFail(settings.timeoutNanos) / Clock.NANOS_PER_MILLI);
     }
 
     @Override
@@ -533,14 +508,15 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     /** Begins another attempt after a short pause. */
     private void tryAgain(Transaction transaction) {
         require(transaction.attempt.outcome() == Outcome.DEAD, "only a dead attempt is repeated");
-        transaction.attempt.busy().forEach(transaction.contended::set);
+        long tookNanos = clock.monotonicNanos() - transaction.attempt.beganNanos;
+        transaction.order.onDead(transaction.attempt, tookNanos >= voteWaitMaxNanos);
         transaction.attempt = null;
         transaction.place.onBusy();
         // The oldest loser pauses only briefly. Otherwise new transactions, which try at once, could starve it. So does
         // a transaction for which others wait.
         boolean isUrgent = transaction.place.isAwaited()
                 || transactions.stream()
-                        .filter(each -> each.attempts >= ORDERLY_FROM)
+                        .filter(each -> each.attempts >= PrepareOrder.ORDERLY_FROM)
                         .findFirst()
                         .equals(Optional.of(transaction));
         long mostMillis = 1L << Math.min(isUrgent ? OLDEST_BACKOFF_SHIFT : MAX_BACKOFF_SHIFT, transaction.attempts);
@@ -615,7 +591,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         for (TransactionAttempt attempt : List.copyOf(unfinished.values())) {
             Transaction transaction = ofAttempts.get(attempt.id.number());
             if (transaction != null
-                    && attempt.loseInterest(nowNanos, settings.voteWaitNanos, transaction.hasWithdrawn)) {
+                    && attempt.loseInterest(nowNanos, settings.voteWaitNanos, voteWaitMaxNanos, transaction.hasWithdrawn)) {
                 transaction.hasWithdrawn = true;
             }
         }

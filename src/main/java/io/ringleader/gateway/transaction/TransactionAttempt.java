@@ -18,6 +18,7 @@ import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
 import io.ringleader.store.command.Vote;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -74,8 +75,11 @@ final class TransactionAttempt implements ResultHandler {
 
     private final boolean[] prepareSent;
     private final boolean[] finished;
-    /** The participants in the order in which they are asked, one after the other; empty if all are asked at once. */
-    private final int[] order;
+    /** Groups of partitions. The attempt asks a group when all earlier groups have voted. */
+    private final List<int[]> order;
+
+    /** The partitions whose votes were missing when the attempt withdrew another vote. */
+    private int[] late = {};
 
     private Outcome told = Outcome.OPEN;
     final long beganNanos;
@@ -111,14 +115,14 @@ final class TransactionAttempt implements ResultHandler {
     private boolean uncertain;
 
     /**
-     * @param order the partitions in the order in which they are asked, one after the other; empty to ask all at once
+     * @param order the groups of partitions in the order in which they are asked
      * @param onVote called after each vote that may decide the reply to the client
      */
     TransactionAttempt(
             TransactionId id,
             TransactionPlan plan,
             long bytes,
-            int[] order,
+            List<int[]> order,
             Coordinator coordinator,
             Runnable onVote,
             long nowNanos) {
@@ -135,26 +139,18 @@ final class TransactionAttempt implements ResultHandler {
         Arrays.fill(firstBlockedCommand, Integer.MAX_VALUE);
         prepareSent = new boolean[partitions.length];
         finished = new boolean[partitions.length];
-        this.order = Arrays.stream(order)
-                .map(partition -> Arrays.binarySearch(partitions, partition))
-                .toArray();
+        this.order = order;
         nameParticipant =
                 plan.nameIn() == TransactionPlan.NO_NAME ? -1 : Arrays.binarySearch(partitions, plan.nameIn());
         beganNanos = nowNanos;
     }
 
     void begin() {
-        if (order.length > 0) {
-            askNext();
-            return;
-        }
-        for (int i = 0; i < partitions.length; i++) {
-            send(i, Op.PREPARE);
-        }
+        askNext();
     }
 
     /**
-     * Asks the next participant if all earlier participants have answered. Gives up if this process has taken a higher
+     * Asks the next group if all earlier participants have answered. Gives up if this process has taken a higher
      * incarnation since the attempt began.
      *
      * <p>Suppose other nodes have noticed the higher incarnation, and have aborted the attempt as if its process had
@@ -162,16 +158,21 @@ final class TransactionAttempt implements ResultHandler {
      * then got a PREPARE, it would vote YES, and would be the only participant that commits.
      */
     private void askNext() {
-        for (int i : order) {
-            if (!prepareSent[i]) {
-                if (id.incarnation() == coordinator.router().incarnation.current()) {
-                    send(i, Op.PREPARE);
-                } else {
-                    giveUp();
+        for (int[] group : order) {
+            boolean isAnswered = true;
+            for (int partition : group) {
+                int i = Arrays.binarySearch(partitions, partition);
+                if (!prepareSent[i]) {
+                    if (id.incarnation() == coordinator.router().incarnation.current()) {
+                        send(i, Op.PREPARE);
+                    } else {
+                        giveUp();
+                        return;
+                    }
                 }
-                return;
+                isAnswered &= opInFlight[i] == NONE;
             }
-            if (opInFlight[i] != NONE) {
+            if (!isAnswered) {
                 return;
             }
         }
@@ -315,12 +316,12 @@ final class TransactionAttempt implements ResultHandler {
         }
         if (told == Outcome.OPEN) {
             told = ballot.outcome();
-            if (told == Outcome.OPEN) {
-                askNext();
-            } else {
+            if (told != Outcome.OPEN) {
                 for (int each = 0; each < partitions.length; each++) {
                     sendDecision(each);
                 }
+            } else if (order.size() > 1) {
+                askNext();
             }
         } else {
             sendDecision(i);
@@ -368,10 +369,11 @@ final class TransactionAttempt implements ResultHandler {
      * of this time. Suppose the leader of partition 1 is near, and a round trip to partition 2 takes two seconds: each attempt
      * would otherwise be withdrawn.
      *
+     * @param maxNanos the limit for the whole wait after the first vote
      * @param hasWithdrawn whether the transaction has withdrawn a vote before
      * @return whether this call has withdrawn a vote
      */
-    boolean loseInterest(long nowNanos, long voteWaitNanos, boolean hasWithdrawn) {
+    boolean loseInterest(long nowNanos, long voteWaitNanos, long maxNanos, boolean hasWithdrawn) {
         if (told != Outcome.OPEN || partitions.length == 1) {
             return false;
         }
@@ -380,13 +382,14 @@ final class TransactionAttempt implements ResultHandler {
                 if (withdrawAtNanos.isEmpty()) {
                     long mostNanos = coordinator.lockWaitMillis() * Clock.NANOS_PER_MILLI / 2;
                     long moreNanos = hasWithdrawn ? mostNanos : Math.min(mostNanos, nowNanos - beganNanos);
-                    withdrawAtNanos = OptionalLong.of(nowNanos + voteWaitNanos + moreNanos);
+                    withdrawAtNanos = OptionalLong.of(nowNanos + Math.min(maxNanos, voteWaitNanos + moreNanos));
                 }
                 if (nowNanos < withdrawAtNanos.getAsLong()) {
                     return false;
                 }
                 withdrawAtNanos = OptionalLong.of(nowNanos + voteWaitNanos);
                 Marks.reached("a coordinator withdraws a transaction that waits too long");
+                late = missing();
                 ballot.ask(i);
                 send(i, Op.WITHDRAW);
                 return true;
@@ -433,6 +436,9 @@ final class TransactionAttempt implements ResultHandler {
             // Look first at the vote of the participant that stores the transaction's name. Only this vote shows
             // whether an earlier request has committed the transaction. If it has, the other participants may vote NO,
             // because the earlier request has changed the items.
+            if (!prepareSent[nameParticipant]) {
+                return Vote.GONE; // another attempt has to ask for the name
+            }
             byte onName = ballot.vote(nameParticipant);
             if (onName != Vote.YES && onName != Vote.PINNED) {
                 return onName;
@@ -515,6 +521,10 @@ final class TransactionAttempt implements ResultHandler {
         return IntStream.range(0, partitions.length)
                 .filter(i -> ballot.vote(i) == Vote.BUSY)
                 .map(i -> partitions[i]);
+    }
+
+    int[] late() {
+        return late;
     }
 
     /** Returns the partitions that were asked and have not voted. */

@@ -7,6 +7,7 @@ import io.ringleader.gateway.routing.ClusterListener;
 import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.gateway.transaction.Coordinator;
+import io.ringleader.gateway.transaction.LockTimes;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.Ballot;
@@ -30,7 +31,7 @@ public final class TransactionResolver implements ClusterListener {
     private static final long ABOUT_BYTES = 64;
     private static final int UNDER_WAY_MAX = 1_024;
 
-    /** The proxies that have a link to this node. */
+    /** The proxies that have a link to this node or to another node. */
     public interface Proxies {
         boolean isHeard(int id, long incarnation);
     }
@@ -100,9 +101,7 @@ public final class TransactionResolver implements ClusterListener {
             return false;
         }
         if (each.holdsKeys() && proxies.isHeard(each.id().node(), each.id().incarnation())) {
-            // A throttled proxy may still send pings. Its keys must be free before plain commands fail, after half of
-            // the timeout.
-            return ageMillis >= timeoutMillis * 2 / 5;
+            return ageMillis >= LockTimes.leaderPins(timeoutMillis);
         }
         // If the transaction holds no keys, it is committed here, and only its record is left. Keep the record for a
         // while: the coordinator may only be slow, and it needs the records of the participants until its client has a

@@ -1,0 +1,31 @@
+package io.ringleader.gateway.transaction;
+
+/**
+ * What happens when a lock gets old, as shares of the command timeout. The three times must keep this order. Each method
+ * returns the unit of its argument.
+ */
+public final class LockTimes {
+    private LockTimes() {}
+
+    /**
+     * At this age at the latest, a proxy withdraws a vote if other votes are missing. The withdrawal must reach the leader
+     * before the leader pins the vote. Suppose the missing partition has lost its majority: a pinned vote would keep its
+     * keys locked for the whole outage.
+     */
+    static long proxyWithdraws(long timeout) {
+        return leaderPins(timeout) * 7 / 8;
+    }
+
+    /**
+     * At this age, a leader pins the vote and ends the transaction of a proxy, even if the proxy is heard. A throttled
+     * proxy may still send pings.
+     */
+    public static long leaderPins(long timeout) {
+        return commandsFail(timeout) * 4 / 5;
+    }
+
+    /** At this age, plain commands stop waiting for the key. */
+    static long commandsFail(long timeout) {
+        return timeout / 2;
+    }
+}

@@ -1,0 +1,71 @@
+package io.ringleader.gateway.transaction;
+
+import io.ringleader.mark.Marks;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Decides in which order the attempts of one transaction ask their participants. Usually they ask all at once. */
+final class PrepareOrder {
+    /**
+     * From this attempt on, the coordinator asks one participant after the other, in ascending order of the partitions.
+     * Suppose two transactions need the same keys in two partitions. If each transaction locks one of the keys, neither
+     * gets both, and both have to try again. In ascending order, both transactions need the same key first, and only
+     * the transaction that gets this key goes on to the other key.
+     */
+    static final int ORDERLY_FROM = 4;
+
+    private static final int[] NONE = {};
+
+    private final TransactionPlan plan;
+    /** The partitions in which an attempt has met a lock. */
+    private final BitSet contended = new BitSet(0);
+
+    /**
+     * The partitions that were too slow for the last attempt. The next attempt asks them first. Suppose partition 1 is near,
+     * and partition 2 needs two seconds: if a proxy asked both at once, it would always withdraw the vote of partition 1.
+     */
+    private int[] slow = NONE;
+
+    private int attempt = 1;
+
+    PrepareOrder(TransactionPlan plan) {
+        this.plan = plan;
+    }
+
+    /** @param wasTooSlow whether the votes took longer than any attempt may wait */
+    void onDead(TransactionAttempt dead, boolean wasTooSlow) {
+        dead.busy().forEach(contended::set);
+        slow = wasTooSlow ? dead.late() : NONE;
+        attempt++;
+    }
+
+    /** Returns groups of partitions. The attempt asks one group after the other, and no partition twice. */
+    List<int[]> next(IntPredicate isSilent) {
+        int[] partitions = plan.partitions();
+        if (slow.length > 0) {
+            return List.of(slow, partitions);
+        }
+        int[] silent = Arrays.stream(partitions).filter(isSilent).toArray();
+        boolean isOrderly = attempt >= Marks.size("first orderly attempt", 1, ORDERLY_FROM);
+        return silent.length > 0 || isOrderly ? oneByOne(silent) : List.of(partitions);
+    }
+
+    /**
+     * First comes the participant that stores the transaction's name, because its vote can end the transaction
+     * immediately. Next come the participants that do not answer now. If they came last, the keys of all other
+     * participants would stay locked while the coordinator waits. For the same reason, the participants with contended
+     * keys follow.
+     */
+    private List<int[]> oneByOne(int[] silent) {
+        IntStream name = IntStream.of(plan.nameIn()).filter(partition -> partition != TransactionPlan.NO_NAME);
+        return Stream.of(name, Arrays.stream(silent), contended.stream(), Arrays.stream(plan.partitions()))
+                .flatMapToInt(each -> each)
+                .distinct()
+                .mapToObj(partition -> new int[] {partition})
+                .toList();
+    }
+}
