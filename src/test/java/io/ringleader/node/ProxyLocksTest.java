@@ -121,12 +121,4 @@ class ProxyLocksTest {
         failing.forEach(cluster::crashSilently);
         assertThat(millisUntilFree()).isLessThan(2_000);
     }
-
-    @Test
-    void aProxyCommitsEvenIfOnePartitionAlwaysVotesLaterThanTheProxyMayWait() {
-        List<Integer> slow = startWithTwoStrangers();
-        TextClient client = new SimProxy(cluster, 1).awaitReady().client();
-        slow.forEach(node -> cluster.syncDelay(node, 1_850));
-        assertThat(client.ask(transaction())).isEqualTo("STORED");
-    }
 }

@@ -8,6 +8,7 @@ import io.ringleader.budget.Budget;
 import io.ringleader.gateway.GatewayLimits;
 import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.gateway.routing.Router;
+import io.ringleader.gateway.transaction.TransactionPlan.Key;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
@@ -18,11 +19,11 @@ import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
 import io.ringleader.store.command.Vote;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
@@ -38,7 +39,7 @@ import java.util.stream.Stream;
  * <em>participants</em>. The coordinator usually sends a PREPARE to all participants at once. If all of them vote YES,
  * the transaction is committed: the client gets its reply, and the coordinator sends the outcome to the participants.
  * If another transaction holds a key, the coordinator tries again under a new number. The transactions
- * of one node avoid such conflicts by taking turns, see {@link KeyQueues}.
+ * of one node avoid such conflicts by taking turns, see {@link KeyQueues}. For rivals at other nodes, see {@link Rivalry}.
  */
 public final class Coordinator implements TransactionAttempt.Coordinator {
     /** Receives the outcome of a transaction, exactly once. */
@@ -109,16 +110,14 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     /** How much memory a transaction takes in addition to its parts. */
     private static final long OWN_BYTES = 1 << 10;
 
-    private static final int MAX_BACKOFF_SHIFT = 6;
-    private static final int OLDEST_BACKOFF_SHIFT = 2;
-
-    /** The average pause of the oldest loser between two attempts. */
+    /** After a streak, the keys stay free for one round trip and this time, because rivals pause between attempts. */
     private static final long RETRY_NANOS = 3 * Clock.NANOS_PER_MILLI;
 
-    /** After this time, a transaction tries more often than the transactions of nodes that have just had their turn. */
-    private static final long OVERDUE_NANOS = 3 * KeyQueues.STREAK_NANOS;
+    /** A transaction waits for a {@link Recheck} for at most 1 / RECHECK_SHARE of its time. */
+    private static final int RECHECK_SHARE = 10;
 
-    private static final long OVERDUE_JITTER_NANOS = Clock.NANOS_PER_MILLI / 4;
+    /** The search for an older rival looks at this many transactions, to save processor time. */
+    private static final int OLDER_RIVALS_MAX = 16;
 
     /** A transaction stays in the {@link KeyQueues} for at most 1 / QUEUING_SHARE of its time. */
     private static final int QUEUING_SHARE = 4;
@@ -137,9 +136,14 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         KeyQueues.Place place;
 
         final PrepareOrder order;
+        final Rivalry rivalry;
+
+        /** Null unless the transaction waits for reads. */
+        Recheck recheck;
+
+        long recheckUntilNanos;
 
         TransactionAttempt attempt;
-        int attempts;
         /** See {@link TransactionAttempt#loseInterest}. */
         boolean hasWithdrawn;
         /** How many attempts have not finished. They all refer to the plan. */
@@ -154,6 +158,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
             this.plan = plan;
             this.client = client;
             order = new PrepareOrder(plan);
+            rivalry = new Rivalry(nowNanos, settings.timeoutNanos);
             beganNanos = nowNanos;
             nameIsFree = plan.nameIn() == TransactionPlan.NO_NAME;
         }
@@ -161,7 +166,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         @Override
         public void onGranted() {
             if (client != null) {
-                place = queues.join(plan, plan.isRun() ? () -> attempt(this) : () -> attemptIfInTime(this));
+                List<Key> doubted = queues.doubted(plan);
+                place = queues.join(plan, plan.isRun() ? () -> attempt(this) : () -> attemptFirst(this, doubted));
                 leaveQueuesIfStuck(clock.monotonicNanos());
                 place.beginIfDue();
             }
@@ -191,6 +197,11 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
         boolean isDead() {
             return attempt == null || attempt.outcome() == Outcome.DEAD;
+        }
+
+        /** An attempt that is still in flight when the time is up would have an unknown outcome. */
+        boolean isNearlyLate() {
+            return isLate(clock.monotonicNanos() + settings.timeoutNanos / 10);
         }
 
         boolean isLate(long nowNanos) {
@@ -344,7 +355,6 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         }
         require(transaction.attempt == null, "a transaction has one open attempt at a time");
         expect(transaction.claim.bytes() > 0, "a transaction begins only when it has its memory");
-        transaction.attempts++;
         TransactionId id = new TransactionId(settings.self, router.incarnation.current(), ++lastNumber);
         long takenBytes = transaction.plan.bytes() + OWN_BYTES;
         transaction.attempt = new TransactionAttempt(
@@ -380,6 +390,15 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     public boolean isGivenUp(TransactionAttempt attempt) {
         Transaction transaction = ofAttempts.get(attempt.id.number());
         return transaction.client == null ? transaction.wasGivenUp : transaction.client.hasGivenUp();
+    }
+
+    @Override
+    public boolean mayKeepLocks(TransactionAttempt attempt) {
+        Transaction transaction = ofAttempts.get(attempt.id.number());
+        return transaction.client != null
+                && transaction.rivalry.hasLost()
+                && transaction.rivalry.isOld(clock.monotonicNanos())
+                && !transaction.isNearlyLate();
     }
 
     @Override
@@ -505,32 +524,63 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         }
     }
 
-    /** Begins another attempt after a short pause. */
-    private void tryAgain(Transaction transaction) {
-        require(transaction.attempt.outcome() == Outcome.DEAD, "only a dead attempt is repeated");
-        long tookNanos = clock.monotonicNanos() - transaction.attempt.beganNanos;
-        transaction.order.onDead(transaction.attempt, tookNanos >= voteWaitMaxNanos);
-        transaction.attempt = null;
-        transaction.place.onBusy();
-        // The oldest loser pauses only briefly. Otherwise new transactions, which try at once, could starve it. So does
-        // a transaction for which others wait.
-        boolean isUrgent = transaction.place.isAwaited()
-                || transactions.stream()
-                        .filter(each -> each.attempts >= PrepareOrder.ORDERLY_FROM)
-                        .findFirst()
-                        .equals(Optional.of(transaction));
-        long mostMillis = 1L << Math.min(isUrgent ? OLDEST_BACKOFF_SHIFT : MAX_BACKOFF_SHIFT, transaction.attempts);
-        boolean isOverdue = isUrgent && clock.monotonicNanos() - transaction.beganNanos > OVERDUE_NANOS;
-        long backoffNanos = random.nextLong(isOverdue ? OVERDUE_JITTER_NANOS : mostMillis * Clock.NANOS_PER_MILLI);
-        loop.schedule(Clock.NANOS_PER_MILLI + backoffNanos, () -> attemptIfInTime(transaction));
+    private void attemptFirst(Transaction transaction, List<Key> doubted) {
+        recheck(transaction, doubted, false, () -> attemptIfInTime(transaction));
     }
 
-    /**
-     * Begins an attempt, unless the time is nearly up, for example because of a SIGSTOP. An attempt that is still in
-     * flight when the time is up would have an unknown outcome.
-     */
+    /** Begins another attempt after a short pause, and perhaps after a {@link Recheck}. */
+    private void tryAgain(Transaction transaction) {
+        TransactionAttempt dead = transaction.attempt;
+        require(dead.outcome() == Outcome.DEAD, "only a dead attempt is repeated");
+        long nowNanos = clock.monotonicNanos();
+        Rivalry rivalry = transaction.rivalry;
+        rivalry.onLost(dead.beganNanos, nowNanos);
+        transaction.order.onDead(dead, nowNanos - dead.beganNanos >= voteWaitMaxNanos);
+        transaction.attempt = null;
+        transaction.place.onBusy();
+        List<Key> keys = dead.busyKeys().stream()
+                .filter(key -> rivalry.insists() || (transaction.plan.updates(key) && !dead.isOfOnePartition()))
+                .toList();
+        recheck(transaction, keys, rivalry.insists() && !hasOlderRivalHere(transaction), () -> {
+            long pauseNanos = rivalry.pauseNanos(clock.monotonicNanos(), transaction.place.isAwaited(), random);
+            loop.schedule(pauseNanos, () -> attemptIfInTime(transaction));
+        });
+    }
+
+    /** If so, the transaction must not reserve its keys, because that would also keep the older transaction out. */
+    private boolean hasOlderRivalHere(Transaction transaction) {
+        return transactions.stream()
+                .limit(OLDER_RIVALS_MAX)
+                .takeWhile(each -> each != transaction)
+                .anyMatch(each -> !Collections.disjoint(each.plan.changed, transaction.plan.changed));
+    }
+
+    /** Reads the keys, and refuses the transaction if a rival has changed a version that it needs. */
+    private void recheck(Transaction transaction, List<Key> keys, boolean insists, Runnable otherwise) {
+        if (keys.isEmpty() || transaction.client == null) {
+            otherwise.run();
+            return;
+        }
+        transaction.recheckUntilNanos = clock.monotonicNanos() + settings.timeoutNanos / RECHECK_SHARE;
+        transaction.recheck = new Recheck(router, budget, transaction.plan, keys, finding -> {
+            transaction.recheck = null;
+            if (finding.stale().isPresent()) {
+                require(transaction.attempt == null, "a read refuses only a transaction without an open attempt");
+                Marks.reached("a read refuses a transaction");
+                refused++;
+                byte[] key = transaction.plan.bytesOf(finding.stale().get());
+                answer(transaction, client -> client.onVerdict(Vote.NO, key));
+            } else if (transaction.client != null) {
+                transaction.rivalry.onFound(finding);
+                otherwise.run();
+            }
+        });
+        transaction.recheck.begin(insists);
+    }
+
+    /** Begins an attempt, unless the time is nearly up, for example because of a SIGSTOP. */
     private void attemptIfInTime(Transaction transaction) {
-        if (!transaction.isLate(clock.monotonicNanos() + settings.timeoutNanos / 10)) {
+        if (!transaction.isNearlyLate()) {
             attempt(transaction);
         }
     }
@@ -541,6 +591,9 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         transaction.wasGivenUp = client.hasGivenUp();
         transaction.client = null;
         transactions.remove(transaction);
+        if (transaction.recheck != null) {
+            transaction.recheck.stopWaiting();
+        }
         transaction.releaseIfOver();
         if (transaction.place != null) {
             passKeysOn(transaction.place, transaction.attempt);
@@ -597,6 +650,9 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         }
         for (Transaction transaction : List.copyOf(transactions)) {
             transaction.leaveQueuesIfStuck(nowNanos);
+            if (transaction.recheck != null && nowNanos - transaction.recheckUntilNanos >= 0) {
+                transaction.recheck.stopWaiting();
+            }
             boolean isRunning = transaction.plan.isRun() && transaction.attempt != null;
             if (isRunning && nowNanos - transaction.beganNanos >= 2 * settings.voteWaitNanos) {
                 concludeRun(transaction, true);
@@ -636,13 +692,19 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         if (!dead) {
             String why = attempt.failure().orElse("a participant did not answer in time");
             fail(transaction, why, true);
-        } else if (attempt != null && attempt.missing().length > 0) {
+        } else if (attempt != null && hasWaitedForVotes(transaction)) {
             fail(transaction, "partitions " + Arrays.toString(attempt.missing()) + " did not answer in time", false);
         } else if (attempt != null && attempt.failure().isPresent()) {
             fail(transaction, attempt.failure().get(), false);
         } else {
-            fail(transaction, "busy, other transactions hold its keys", false);
+            fail(transaction, transaction.rivalry.reason(), false);
         }
+    }
+
+    /** After a series of losses, the last attempt may simply have begun too late for its votes. */
+    private boolean hasWaitedForVotes(Transaction transaction) {
+        return Arrays.stream(transaction.attempt.missing())
+                .anyMatch(partition -> !transaction.rivalry.insists() || router.status.isSilent(partition));
     }
 
     /**

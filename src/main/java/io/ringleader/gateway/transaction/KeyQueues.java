@@ -153,6 +153,19 @@ final class KeyQueues {
         return place;
     }
 
+    /**
+     * Returns the keys that the transaction updates, and that an earlier transaction is about to change. Returns
+     * no keys for a transaction of one partition, because its attempt locks nothing.
+     */
+    List<TransactionPlan.Key> doubted(TransactionPlan plan) {
+        if (plan.versioned.isEmpty() || plan.partitions().length == 1) {
+            return List.of();
+        }
+        return plan.keys.stream()
+                .filter(key -> plan.updates(key) && has(key.hash()))
+                .toList();
+    }
+
     /** Returns whether all counters are right, and no queue is empty. */
     boolean areCounted() {
         int places = 0;

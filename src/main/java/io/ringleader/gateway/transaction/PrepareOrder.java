@@ -14,9 +14,10 @@ final class PrepareOrder {
      * From this attempt on, the coordinator asks one participant after the other, in ascending order of the partitions.
      * Suppose two transactions need the same keys in two partitions. If each transaction locks one of the keys, neither
      * gets both, and both have to try again. In ascending order, both transactions need the same key first, and only
-     * the transaction that gets this key goes on to the other key.
+     * the transaction that gets this key goes on to the other key. A transaction with fewer participants begins earlier,
+     * because the order costs it fewer round trips.
      */
-    static final int ORDERLY_FROM = 4;
+    private static final int ORDERLY_FROM = 4;
 
     private static final int[] NONE = {};
 
@@ -31,6 +32,8 @@ final class PrepareOrder {
     private int[] slow = NONE;
 
     private int attempt = 1;
+    /** Whether an attempt has locked some keys in vain. Until then, the order would gain nothing. */
+    private boolean hasLockedInVain;
 
     PrepareOrder(TransactionPlan plan) {
         this.plan = plan;
@@ -40,17 +43,22 @@ final class PrepareOrder {
     void onDead(TransactionAttempt dead, boolean wasTooSlow) {
         dead.busy().forEach(contended::set);
         slow = wasTooSlow ? dead.late() : NONE;
+        hasLockedInVain |= dead.hasLocked() && dead.busy().findAny().isPresent();
         attempt++;
     }
 
     /** Returns groups of partitions. The attempt asks one group after the other, and no partition twice. */
     List<int[]> next(IntPredicate isSilent) {
         int[] partitions = plan.partitions();
+        if (partitions.length == 1) {
+            return List.of(partitions);
+        }
         if (slow.length > 0) {
             return List.of(slow, partitions);
         }
         int[] silent = Arrays.stream(partitions).filter(isSilent).toArray();
-        boolean isOrderly = attempt >= Marks.size("first orderly attempt", 1, ORDERLY_FROM);
+        int orderlyFrom = Math.min(partitions.length, Marks.size("first orderly attempt", 1, ORDERLY_FROM));
+        boolean isOrderly = attempt >= orderlyFrom && (hasLockedInVain || attempt == 1);
         return silent.length > 0 || isOrderly ? oneByOne(silent) : List.of(partitions);
     }
 

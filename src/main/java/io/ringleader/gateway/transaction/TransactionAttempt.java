@@ -43,6 +43,9 @@ final class TransactionAttempt implements ResultHandler {
         /** Returns whether the client of this unfinished attempt has given up. */
         boolean isGivenUp(TransactionAttempt attempt);
 
+        /** Returns whether the attempt may keep its locks although a participant is busy. */
+        boolean mayKeepLocks(TransactionAttempt attempt);
+
         /** Runs the task after a short time. */
         void later(Runnable task);
 
@@ -58,6 +61,8 @@ final class TransactionAttempt implements ResultHandler {
 
     private static final byte NONE = 0;
     private static final long ABOUT_BYTES = 64;
+    /** See {@link #askAgain}. Two attempts may wait for each other, so one of them must give up. */
+    private static final int REPEATS_MAX = 4;
 
     final TransactionId id;
     /** The memory that the coordinator counts for this attempt. */
@@ -113,6 +118,7 @@ final class TransactionAttempt implements ResultHandler {
 
     private Optional<String> failure = Optional.empty();
     private boolean uncertain;
+    private int repeats;
 
     /**
      * @param order the groups of partitions in the order in which they are asked
@@ -180,7 +186,7 @@ final class TransactionAttempt implements ResultHandler {
 
     private void send(int i, byte op) {
         expect(!finished[i], "a participant that knows the outcome gets no further request");
-        require(op != Op.PREPARE || !prepareSent[i], "an attempt asks each participant to prepare once");
+        require(op != Op.PREPARE || !prepareSent[i], "only a busy participant is asked to prepare again");
         require(op != Op.COMMIT || ballot.outcome() == Outcome.COMMITTED, "a commit needs the votes of all");
         require(op != Op.ABORT || told == Outcome.DEAD, "only a dead attempt is aborted");
         opInFlight[i] = op;
@@ -263,11 +269,35 @@ final class TransactionAttempt implements ResultHandler {
             }
             return;
         }
+        if (answered == Op.PREPARE && result.vote() == Vote.BUSY && mayAskAgain()) {
+            askAgain(i);
+            return;
+        }
         // The result NOTHING of a WITHDRAW means that the participant has no record of the transaction. Perhaps it
         // never prepared the transaction. But perhaps other nodes have committed the transaction, and the participant
         // has already forgotten it. So the outcome is uncertain.
         uncertain |= answered == Op.WITHDRAW && result.vote() == Vote.NOTHING;
         vote(i, result.vote(), result.part());
+    }
+
+    private boolean mayAskAgain() {
+        return told == Outcome.OPEN
+                && order.size() > 1
+                && repeats < REPEATS_MAX
+                && hasLocked()
+                && coordinator.mayKeepLocks(this);
+    }
+
+    /**
+     * Keeps the locks, and asks a busy participant again. So an old transaction waits where a young one gives up, as in
+     * wait-die. The vote BUSY leaves no record, so the participant is like a participant that was not asked yet.
+     */
+    private void askAgain(int i) {
+        Marks.reached("an old transaction keeps its locks and asks again");
+        repeats++;
+        prepareSent[i] = false;
+        coordinator.onWaiting(this, partitions[i], false);
+        askNext();
     }
 
     @Override
@@ -521,6 +551,18 @@ final class TransactionAttempt implements ResultHandler {
         return IntStream.range(0, partitions.length)
                 .filter(i -> ballot.vote(i) == Vote.BUSY)
                 .map(i -> partitions[i]);
+    }
+
+    /** Returns whether any participant has locked its keys for this attempt. */
+    boolean hasLocked() {
+        return IntStream.range(0, partitions.length).anyMatch(i -> ballot.vote(i) == Vote.YES);
+    }
+
+    /** Returns the keys in the partitions that have voted BUSY. A vote does not say which of the keys is locked. */
+    List<TransactionPlan.Key> busyKeys() {
+        return plan.keys.stream()
+                .filter(key -> ballot.vote(Arrays.binarySearch(partitions, key.partition())) == Vote.BUSY)
+                .toList();
     }
 
     int[] late() {

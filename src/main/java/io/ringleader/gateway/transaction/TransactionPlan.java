@@ -4,8 +4,13 @@ import io.ringleader.store.RunExecutor;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Encodable;
 import io.ringleader.store.command.Part;
+import io.ringleader.store.command.PartReader;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -19,6 +24,17 @@ public final class TransactionPlan {
 
     /** Of a long run, only so many keys count as {@link #changed}, because each costs processor time and memory. */
     private static final int RUN_KEYS_MAX = 64;
+
+    /**
+     * A key of a transaction.
+     *
+     * @param partAt where its part begins among the parts of the partition
+     * @param neededCas see {@link Part#neededCas}
+     */
+    record Key(int partition, int partAt, long hash, long neededCas) {}
+
+    /** Empty for a run. */
+    final List<Key> keys = new ArrayList<>();
 
     private final Map<Integer, ByteWriter> parts = new TreeMap<>();
     private final Set<Long> keyHashes = new HashSet<>();
@@ -37,7 +53,9 @@ public final class TransactionPlan {
     /** What {@link #partitions} has returned; null if a partition was added since. */
     private int[] partitions;
 
-    private int nameIn = NO_NAME;
+    /** Null if the transaction has no name. */
+    private Key name;
+
     private boolean isRun;
 
     public void add(int partition, Part part, boolean isName) {
@@ -53,7 +71,9 @@ public final class TransactionPlan {
         if (part.expectsVersion()) {
             versioned.add(hash);
         }
-        nameIn = isName ? partition : nameIn;
+        Key key = new Key(partition, before, hash, part.neededCas());
+        keys.add(key);
+        name = isName ? key : name;
     }
 
     /**
@@ -110,7 +130,23 @@ public final class TransactionPlan {
 
     /** Returns the partition that has the key with the transaction's name, or {@link #NO_NAME}. */
     int nameIn() {
-        return nameIn;
+        return name == null ? NO_NAME : name.partition;
+    }
+
+    /** Returns whether the transaction has read the key and changes it, so that a rival's commit refuses the transaction. */
+    boolean updates(Key key) {
+        return key.neededCas != 0 && changed.contains(key.hash);
+    }
+
+    Optional<Key> name() {
+        return Optional.ofNullable(name);
+    }
+
+    byte[] bytesOf(Key key) {
+        ByteWriter here = parts.get(key.partition);
+        PartReader part = new PartReader().reset(here.array(), key.partAt, here.length() - key.partAt);
+        part.next();
+        return Arrays.copyOfRange(part.buffer(), part.keyOffset, part.keyOffset + part.keyLength);
     }
 
     /**

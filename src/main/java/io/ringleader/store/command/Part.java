@@ -71,6 +71,7 @@ public final class Part {
         keyOffset = newKeyOffset;
         keyLength = newKeyLength;
         bits = 0;
+        cas = 0;
         return this;
     }
 
@@ -102,6 +103,17 @@ public final class Part {
         bits |= SAME;
         digest = expectedDigest;
         return this;
+    }
+
+    /** Like {@link #same(long)}, for an item whose cas id is known. The digest covers the cas id, which is not written. */
+    public Part same(long expectedDigest, long casOfItem) {
+        cas = casOfItem;
+        return same(expectedDigest);
+    }
+
+    /** Returns the cas id without which the condition fails; 0 if no such cas id is known. */
+    public long neededCas() {
+        return cas;
     }
 
     /**

@@ -158,13 +158,77 @@ class TransactionAttemptTest {
     @Test
     void anAttemptFromBeforeARenumberingAsksNoMorePartitions() {
         client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
-        for (int attempt = 1; attempt <= 3; attempt++) {
-            answer(Op.PREPARE, Vote.BUSY, Vote.BUSY);
-            side.world.runMillis(LONGEST_PAUSE_MILLIS);
-        }
+        lockInVain();
         side.router.incarnation.raiseTo(side.router.incarnation.current() + 1);
-        answer(Op.PREPARE, Vote.YES); // from the fourth attempt on, partition 1 is asked after partition 0
+        answer(Op.PREPARE, Vote.YES);
         answer(Op.ABORT, Vote.GONE);
+    }
+
+    /** After this, the coordinator asks partition 0 before partition 1. */
+    private void lockInVain() {
+        answer(Op.PREPARE, Vote.BUSY, Vote.YES);
+        answer(Op.ABORT, Vote.GONE);
+        side.world.runMillis(LONGEST_PAUSE_MILLIS);
+    }
+
+    private void lockFirstKeyAtAge(long millis) {
+        client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
+        answer(Op.PREPARE, Vote.BUSY, Vote.YES);
+        answer(Op.ABORT, Vote.GONE);
+        side.world.standStillMillis(millis);
+        side.world.runMillis(LONGEST_PAUSE_MILLIS);
+        answer(Op.PREPARE, Vote.YES);
+    }
+
+    @Test
+    void aYoungTransactionReleasesItsLocksAtABusyPartition() {
+        lockFirstKeyAtAge(1);
+        answer(Op.PREPARE, Vote.BUSY);
+        assertThat(side.next().op()).isEqualTo(Op.ABORT);
+    }
+
+    @Test
+    void anOldTransactionKeepsItsLocksAndAsksABusyPartitionAgain() {
+        lockFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
+        answer(Op.PREPARE, Vote.BUSY);
+        answer(Op.PREPARE, Vote.YES);
+        assertThat(client.heard()).isEqualTo("STORED\r\n");
+    }
+
+    @Test
+    void anOldTransactionReleasesItsLocksIfThePartitionStaysBusy() {
+        lockFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
+        for (int i = 0; i < 5; i++) {
+            answer(Op.PREPARE, Vote.BUSY);
+        }
+        assertThat(side.asked).anyMatch(each -> each.request().write() && each.op() == Op.ABORT);
+    }
+
+    /** Partition 0 has the name. Partition 1 votes later than any attempt may wait. */
+    private void loseToSlowPartition() {
+        sendNamed();
+        side.vote(side.next(), Vote.YES);
+        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 2);
+        side.answerAll(each -> side.vote(each, each.op() == Op.PREPARE ? Vote.YES : Vote.GONE));
+        side.world.runMillis(LONGEST_PAUSE_MILLIS);
+    }
+
+    @Test
+    void aPartitionThatWasTooSlowIsAskedBeforeOtherKeysAreLocked() {
+        loseToSlowPartition();
+        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(1);
+        answer(Op.PREPARE, Vote.YES);
+        answer(Op.PREPARE, Vote.YES);
+        assertThat(client.heard()).isEqualTo("STORED\r\n");
+    }
+
+    @Test
+    void aSlowPartitionCannotRefuseATransactionWhoseNameWasNotChecked() {
+        loseToSlowPartition();
+        answer(Op.PREPARE, Vote.NO);
+        side.world.runMillis(LONGEST_PAUSE_MILLIS);
+        side.answerAll(each -> side.vote(each, each.request().partition() == 0 ? Vote.DONE : Vote.NO));
+        assertThat(client.heard()).isEqualTo("STORED\r\n");
     }
 
     @Test

@@ -1,0 +1,165 @@
+package io.ringleader.gateway.transaction;
+
+import io.ringleader.budget.Budget;
+import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.gateway.routing.Router;
+import io.ringleader.gateway.transaction.TransactionPlan.Key;
+import io.ringleader.mark.Marks;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.ItemCommand;
+import io.ringleader.store.command.Options;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultReader;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reads the keys for which a transaction has a rival. Unlike a PREPARE, a read waits for the rival's lock, and locks
+ * nothing. If the rival has changed a cas id that the transaction needs, the transaction is refused without another
+ * attempt. All earlier attempts are dead, so this linearizable read is the transaction's place in the serial order.
+ *
+ * <p>The reads fetch no values, and count in the budget of the transactions. A key without room there is not read.
+ */
+final class Recheck implements ResultHandler {
+    /** The memory of a read and its result, apart from the key in both. */
+    private static final long READ_BYTES = 192;
+
+    private static final int NAME = -1;
+
+    /**
+     * @param stale a key for which the transaction must be refused
+     * @param versions the cas ids of the keys that were read; 0 for a missing item
+     * @param wereFree whether each key was read, and so was free at some moment
+     */
+    record Finding(Optional<Key> stale, Map<Key, Long> versions, boolean wereFree) {}
+
+    private record Read(byte[] key, long keyHash) implements Encodable {
+        @Override
+        public void encode(ByteWriter out) {
+            new ItemCommand().fetch().with(Options.UNSEEN).writeTo(out, key, 0, key.length);
+        }
+    }
+
+    private final Router router;
+    private final Budget.Claim claim;
+    private final List<Key> keys;
+
+    // Both are null after the end. Reads may outlast the transaction, and must not keep its values in memory.
+    private TransactionPlan plan;
+    private Consumer<Finding> then;
+
+    private int inFlight;
+    private int missingReads;
+    private final Map<Key, Long> versions = new HashMap<>();
+    private Optional<Key> changed = Optional.empty();
+
+    /** @param then called once */
+    Recheck(Router router, Budget budget, TransactionPlan plan, List<Key> keys, Consumer<Finding> then) {
+        this.router = router;
+        this.plan = plan;
+        this.keys = keys;
+        this.then = then;
+        claim = budget.claim();
+    }
+
+    /**
+     * @param insists whether to send each read through the log, too. There the read changes nothing, but it waits for the
+     *     lock like a plain write, so the partition refuses the rival's next transaction. Suppose each PREPARE of the rival
+     *     follows directly behind its previous COMMIT: otherwise the key would never be free for long enough
+     */
+    void begin(boolean insists) {
+        for (int i = 0; i < keys.size(); i++) {
+            if (insists && tryToAsk(keys.get(i), true, i)) {
+                Marks.reached("a transaction insists on its turn");
+            }
+            missingReads += tryToAsk(keys.get(i), false, i) ? 1 : 0;
+        }
+        if (missingReads == 0) {
+            stopWaiting();
+        }
+    }
+
+    private boolean tryToAsk(Key key, boolean throughLog, int slot) {
+        byte[] bytes = plan.bytesOf(key);
+        if (!claim.growIfSpare(claim.bytes() + READ_BYTES + 2L * bytes.length)) {
+            return false;
+        }
+        inFlight++;
+        router.ask(key.partition(), throughLog, new Read(bytes, key.hash()), READ_BYTES + bytes.length, 0, this, slot);
+        return true;
+    }
+
+    @Override
+    public boolean isIndependent() {
+        return true;
+    }
+
+    @Override
+    public void onResult(boolean write, long slot, byte[] results, int offset, int end) {
+        if (!write && then != null) {
+            ResultReader found = ResultReader.first(results, offset, end);
+            boolean isMiss = found.code() == Result.MISS;
+            if (slot == NAME) {
+                end(isMiss ? changed : Optional.empty());
+            } else if (changed.isEmpty()) {
+                onVersion(keys.get((int) slot), isMiss ? 0 : found.cas());
+            }
+        }
+        onAnswered();
+    }
+
+    private void onVersion(Key key, long cas) {
+        missingReads--;
+        versions.put(key, cas);
+        if (key.neededCas() != 0 && key.neededCas() != cas) {
+            changed = Optional.of(key);
+            refuseUnlessRepeated();
+        } else if (missingReads == 0) {
+            stopWaiting();
+        }
+    }
+
+    /**
+     * Suppose an earlier request with the same name has changed the key: then the client must hear of a success. That
+     * request has locked or stored the name before it changed the key, so a read that begins now finds the name.
+     */
+    private void refuseUnlessRepeated() {
+        if (plan.name().isEmpty()) {
+            end(changed);
+        } else if (!tryToAsk(plan.name().get(), false, NAME)) {
+            stopWaiting();
+        }
+    }
+
+    @Override
+    public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+        if (!write) {
+            stopWaiting();
+        }
+        onAnswered();
+    }
+
+    private void onAnswered() {
+        if (--inFlight == 0) {
+            claim.release();
+        }
+    }
+
+    /** Ends without a refusal, so the next attempt decides. Does nothing after the end. */
+    void stopWaiting() {
+        end(Optional.empty());
+    }
+
+    private void end(Optional<Key> stale) {
+        Consumer<Finding> once = then;
+        then = null;
+        plan = null;
+        if (once != null) {
+            once.accept(new Finding(stale, versions, versions.size() == keys.size()));
+        }
+    }
+}
