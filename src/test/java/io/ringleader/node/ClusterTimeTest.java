@@ -176,4 +176,17 @@ class ClusterTimeTest {
         millisHeld(lock);
         assertThat(cluster.nowMillis() - beganMillis).isLessThan(31_300);
     }
+
+    /** The third node is down, so nobody can replace the leader while it is frozen. */
+    @Test
+    void aLockEndsOnTimeAfterItsLeaderWasFrozen() {
+        cluster.awaitVoters();
+        cluster.kill(3);
+        cluster.runMillis(3_000);
+        String key = cluster.keyOf(0, 0);
+        store("add", List.of(key), 30);
+        cluster.pause(cluster.leaderOf(0), 20_000);
+        cluster.runMillis(25_000);
+        assertThat(25_000 + millisHeld(key)).isBetween(29_900L, 31_000L);
+    }
 }

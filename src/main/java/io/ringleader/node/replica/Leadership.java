@@ -14,6 +14,7 @@ import io.ringleader.node.replica.LeaderRule.Fitness;
 import io.ringleader.node.replica.LeaderRule.Voter;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.HardState;
+import io.ringleader.raft.Message;
 import io.ringleader.raft.Progress;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.Role;
@@ -31,6 +32,9 @@ final class Leadership {
     private final HealthReports health;
     private final LeaderPolicy policy;
     private final BooleanSupplier hasReadLeases;
+    private final long frozenNanos;
+    /** The last term in which this leader has aborted a transfer; -1 if it never did. */
+    private long abortedInTerm = -1;
 
     Leadership(
             PartitionGroup group, Groups groups, HealthReports health, RaftTimes times, BooleanSupplier hasReadLeases) {
@@ -40,6 +44,7 @@ final class Leadership {
         this.health = health;
         this.hasReadLeases = hasReadLeases;
         policy = new LeaderPolicy(times);
+        frozenNanos = Math.max(PartitionTimes.GAP_NANOS, times.electionTimeoutMinNanos());
     }
 
     /** Asks the policy, and lets time pass in Raft. This is the only place where a replica begins an election by its timer. */
@@ -135,23 +140,58 @@ final class Leadership {
     }
 
     /**
-     * Reports a pause of this node to Raft, unless a leader's time of the partition has missed a part of the pause. Suppose
-     * a leader was frozen for 20 s, of which it counts 3 s: if it stayed the leader, all items would expire 17 s late.
+     * Reports a pause of this node to Raft. After a long pause, a leader steps down instead. Suppose it was frozen for
+     * 20 s, of which {@link PartitionTimes} count 3 s: if it stayed the leader, all items would expire 17 s late.
      */
     void onPause(long pausedNanos, long nowNanos) {
-        if (!raft.isLeader() || pausedNanos < PartitionTimes.GAP_NANOS) {
+        if (raft.isLeader() && pausedNanos >= frozenNanos && group.voters().size() > 1) {
+            raft.resign("did not run for " + pausedNanos / Clock.NANOS_PER_MILLI + " ms", nowNanos);
+            policy.onFrozen(nowNanos);
+            groups.touch(group);
+        } else {
             raft.paused(pausedNanos, nowNanos);
         }
     }
 
     /** Called when the process of a node has probably ended. If it was the leader, the voters campaign in turn. */
     void onProcessEnded(int node, long nowNanos) {
-        raft.abortTransferTo(group.voterOn(node));
+        if (raft.isTransferring()) {
+            raft.abortTransferTo(group.voterOn(node));
+            abortedInTerm = raft.isTransferring() ? abortedInTerm : raft.term();
+        }
         // If the partition has no leader, the process may have been its next candidate.
         if (group.leader() == node || raft.leader() == HardState.NOBODY || raft.isElectionUrgent(nowNanos)) {
-            int turn = LeaderRule.turn(health.voters(group, nowNanos), health.own(group));
-            raft.leaderEnded(TURN_NANOS * Math.max(0, turn), nowNanos);
+            campaignInTurn(nowNanos);
         }
+    }
+
+    /**
+     * Passes the message to Raft. Suppose the target of a transfer has begun a term, and is killed before all voters know
+     * that term. The term has no leader, but deposes the old leader, at the latest when the target returns. So the old
+     * leader campaigns at once, and its pre-vote tells its followers that it leads no more.
+     *
+     * @return whether the message has shown such a term, so that the election may be urgent now
+     */
+    boolean receive(Message message, long nowNanos) {
+        // A pre-vote has the term after the term of its sender (thesis §9.6).
+        boolean hasLeaderLeft = message instanceof Message.PreVote
+                && message.from() == raft.leader()
+                && message.term() - 1 > raft.term();
+        boolean isDeposed =
+                message instanceof Message.AppendReply && abortedInTerm == raft.term() && message.term() > raft.term();
+        if (hasLeaderLeft) {
+            campaignInTurn(nowNanos);
+        }
+        raft.receive(message, nowNanos);
+        if (isDeposed) {
+            raft.leaderEnded(0, nowNanos);
+        }
+        return hasLeaderLeft || isDeposed;
+    }
+
+    private void campaignInTurn(long nowNanos) {
+        int turn = LeaderRule.turn(health.voters(group, nowNanos), health.own(group));
+        raft.leaderEnded(TURN_NANOS * Math.max(0, turn), nowNanos);
     }
 
     // ---- facts
