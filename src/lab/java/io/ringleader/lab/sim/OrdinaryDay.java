@@ -142,6 +142,19 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         scene.heal(trouble -> true);
         cluster().runMillis(RETURN_MILLIS);
         regulars.finish();
+        if (isQuick && !withProxies(List.of()).isEmpty()) {
+            stopAll.run();
+            strikeRestarts(ring, healthy);
+        }
+    }
+
+    /** Any node may be killed, so only proxies have clients. */
+    private void strikeRestarts(Ring ring, List<Integer> partitions) {
+        Regulars regulars = regulars(3, List.of(), partitions, 2, true);
+        if (new Restarts(scene, ring, random).run()) {
+            coverage.saw(Sight.KILL_IN_TRANSFER);
+        }
+        regulars.finish();
     }
 
     private boolean isQuickAtProxies(Ring ring, List<Integer> victims) {

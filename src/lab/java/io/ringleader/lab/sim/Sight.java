@@ -60,6 +60,7 @@ public enum Sight {
     RECOVER_INTERRUPTED("disaster: recover was interrupted"),
     LOST_NODES_RETURN("disaster: absent nodes have returned"),
     KILL_MASKED_BY_PROXY("proxies: clients waited at most 500 ms while a node was killed or restarted"),
+    KILL_IN_TRANSFER("proxies: clients waited at most 500 ms after a kill during a transfer of leadership"),
     PROXY_LINKS_DELAYED("proxies: a client gave up a write on a delayed link, and overwrote its key at a node"),
     PROXY_KILLED_IN_FRAME("proxies: a proxy was killed within a long frame"),
     PROXY_UNREADY_IN_TRANSACTION("proxies: a starting proxy refused the begin of a transaction"),
