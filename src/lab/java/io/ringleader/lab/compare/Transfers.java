@@ -76,17 +76,20 @@ final class Transfers {
     boolean run(int rounds) throws IOException, InterruptedException {
         Delays.requireStrace("transfers");
         boolean isAnyMissing = systems.removeIf(system -> !system.isInstalled());
+        List<Traffic> loads = LOADS.stream()
+                .filter(traffic -> !Collections.disjoint(traffic.rows(), rows))
+                .toList();
         try {
             for (Candidate system : systems) {
                 system.delay(Zones.LINK_NANOS, Zones.SYNC_NANOS);
                 turns.start(system);
-                turns.warmUp(system, List.of(MANY, MANY, FEW), accounts -> load(system, accounts, 0, 1));
+                // Every warm-up has the fast links, because Java compiles only code that runs often.
+                turns.warmUp(
+                        system, loads, traffic -> load(system, traffic.accounts, 0, traffic.accounts == FEW ? 0.1 : 2));
             }
             // All rounds of a load follow each other, so the systems must adapt to slower links only once.
-            for (Traffic traffic : LOADS) {
-                if (!Collections.disjoint(traffic.rows(), rows)) {
-                    measure(traffic, rounds);
-                }
+            for (Traffic traffic : loads) {
+                measure(traffic, rounds);
             }
         } catch (BenchException e) {
             throw new IOException("The rows of transfers could not be measured: " + e.getMessage(), e);
