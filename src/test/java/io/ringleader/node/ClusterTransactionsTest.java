@@ -72,6 +72,8 @@ class ClusterTransactionsTest {
         final OneThreadCluster cluster;
         final String stuck;
         final String free;
+        final int freePartition;
+        final int asking;
         final int coordinator;
         final TextClient client;
 
@@ -92,13 +94,14 @@ class ClusterTransactionsTest {
                     .findFirst()
                     .orElseThrow();
             stuck = cluster.keyOf(0, 1);
+            freePartition = other;
             free = cluster.keyOf(other, 1);
             List<Integer> alive = cluster.nodes().stream()
                     .filter(node -> !dead.contains(node)
                             && !cluster.config().buildRing().replicas(other).contains(node))
                     .toList();
             coordinator = alive.isEmpty() ? cluster.config().buildRing().replicas(0).get(0) : alive.get(0);
-            int asking = cluster.nodes().stream()
+            asking = cluster.nodes().stream()
                     .filter(node -> node != coordinator && !dead.contains(node))
                     .findFirst()
                     .orElseThrow();
@@ -146,6 +149,24 @@ class ClusterTransactionsTest {
         half.cluster.client(half.coordinator).send(half.transaction(), any -> {});
         half.cluster.runMillis(half.cluster.options().commandTimeoutMillis / 2 + 5);
         assertThat(half.client.ask(TextClient.set(half.free, 0, "newer"))).isEqualTo("STORED");
+    }
+
+    @Test
+    void aCommandDoesNotWaitForEachLockedKeyOfItsBatch() {
+        HalfDead half = new HalfDead();
+        List<String> deletes = IntStream.range(10, 40)
+                .mapToObj(number -> "delete " + half.cluster.keyOf(half.freePartition, number))
+                .toList();
+        String transaction = Bank.transaction(String.join("\r\n", deletes), "delete " + half.stuck);
+        half.cluster.client(half.coordinator).send(transaction, any -> {});
+        half.cluster.runMillis(100);
+        half.cluster.crash(half.coordinator);
+        List<TextClient> waiters = deletes.stream().map(each -> half.cluster.client(half.asking)).toList();
+        IntStream.range(0, deletes.size()).forEach(i -> waiters.get(i).send(deletes.get(i), any -> {}));
+        half.cluster.runMillis(2);
+        long beganNanos = half.cluster.world().monotonicNanos();
+        assertThat(half.client.ask(TextClient.set(half.free, 0, "newer"))).isEqualTo("STORED");
+        assertThat(half.cluster.world().monotonicNanos() - beganNanos).isLessThan(300_000_000L);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.TextClient;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,6 +36,27 @@ class ContendedGetTest {
             assertThat(items.get(0).value()).isEqualTo(items.get(1).value());
         }
         assertThat(gets).isGreaterThan(TRANSACTIONS / 2);
+    }
+
+    /** The get also has a key that never changes, so it ends only during a pause of transactions. */
+    @Test
+    void thePausesOfAGetDoNotLengthenEachOther() {
+        OneThreadCluster cluster = OneThreadCluster.running(1).withLatency();
+        keys = List.of(cluster.keyOf(0, 0), cluster.keyOf(1, 0));
+        keepWriting(cluster.client(1));
+        keepReading(cluster.client(2), "get " + String.join(" ", keys) + " unchanged");
+        for (int i = 0; i < 60; i++) {
+            int before = transactions;
+            cluster.runMillis(120);
+            assertThat(transactions).isGreaterThan(before);
+        }
+    }
+
+    private static void keepReading(TextClient client, String get) {
+        client.send(get, answer -> {
+            assertThat(answer).endsWith("END");
+            keepReading(client, get);
+        });
     }
 
     private void keepWriting(TextClient client) {

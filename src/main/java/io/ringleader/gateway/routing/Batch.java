@@ -129,6 +129,8 @@ final class Batch {
     boolean isDeferred;
     /** Whether this deferred batch begins with the key at which the last batch of its channel has stopped. */
     boolean isRetry;
+    /** Whether this deferred batch has writes such as {@code gat}, whose results may be large. */
+    boolean returnsLargeValues;
     /** Whether the commands of this batch were sent before, in a batch that the partition has answered in part. */
     boolean isRest;
 

@@ -6,7 +6,7 @@ import java.util.Map;
 
 /**
  * The hashes of the keys at which a partition has recently stopped a batch of one queue. A key is <em>stuck</em> if its
- * lock has outlasted a second try. All of this is only a guess, which decides when a command is sent.
+ * lock has outlasted a second try, and some time. All of this is only a guess, which decides when a command is sent.
  */
 final class ContendedKeys {
     /** A key takes about 100 bytes. */
@@ -14,33 +14,43 @@ final class ContendedKeys {
 
     private static final long REMEMBERED_NANOS = 1_000 * Clock.NANOS_PER_MILLI;
 
+    /** A little less than a node delays its answer for a locked key. */
+    private static final long STUCK_NANOS = 40 * Clock.NANOS_PER_MILLI;
+
     /** @param sinceNanos since when this router has watched the lock without a gap */
     private record Stop(long sinceNanos, long lastNanos, boolean isStuck) {}
 
     private final Map<Long, Stop> oldestFirst = new LinkedHashMap<>();
 
     void onStopped(long key, boolean isSecondTry, long nowNanos) {
-        put(key, isSecondTry || isStuck(key), nowNanos);
+        Stop last = oldestFirst.get(key);
+        boolean isStuck = last != null && (last.isStuck || (isSecondTry && nowNanos - last.sinceNanos >= STUCK_NANOS));
+        long sinceNanos = isSecondTry || isStuck ? watchedSince(key, nowNanos) : nowNanos;
+        put(key, new Stop(sinceNanos, nowNanos, isStuck));
     }
 
     /** Called when the partition has refused a command for an old lock. Returns since when the lock was watched. */
     long onRefused(long key, long nowNanos) {
-        return put(key, true, nowNanos);
+        long sinceNanos = watchedSince(key, nowNanos);
+        put(key, new Stop(sinceNanos, nowNanos, true));
+        return sinceNanos;
     }
 
     void onServed(long key) {
         oldestFirst.computeIfPresent(key, (same, stop) -> new Stop(stop.lastNanos, stop.lastNanos, false));
     }
 
-    private long put(long key, boolean isStuck, long nowNanos) {
-        Stop last = oldestFirst.remove(key);
-        boolean isSameLock = isStuck && last != null && nowNanos - last.lastNanos < REMEMBERED_NANOS;
-        long sinceNanos = isSameLock ? last.sinceNanos : nowNanos;
-        oldestFirst.put(key, new Stop(sinceNanos, nowNanos, isStuck));
+    private long watchedSince(long key, long nowNanos) {
+        Stop last = oldestFirst.get(key);
+        return last != null && nowNanos - last.lastNanos < REMEMBERED_NANOS ? last.sinceNanos : nowNanos;
+    }
+
+    private void put(long key, Stop stop) {
+        oldestFirst.remove(key);
+        oldestFirst.put(key, stop);
         if (oldestFirst.size() > KEYS_MAX) {
             oldestFirst.remove(oldestFirst.keySet().iterator().next());
         }
-        return sinceNanos;
     }
 
     /** Forgets old keys. A stuck key stays for as long as its commands may wait for their turn. */

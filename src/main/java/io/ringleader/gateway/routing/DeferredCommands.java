@@ -28,11 +28,14 @@ final class DeferredCommands {
     /** How many deferred batches of writes may be in flight. The remaining channels stay free for other clients. */
     private static final int WRITE_BATCHES_MAX = 5;
 
-    /** How many of the deferred batches may wait for stuck keys. The remaining batches serve the users of hot keys. */
-    private static final int STUCK_BATCHES_MAX = 3;
+    /**
+     * How many stuck keys get a retry. All other stuck keys take turns in one more batch. The remaining batches serve the
+     * users of hot keys.
+     */
+    private static final int STUCK_RETRIES_MAX = 2;
 
     /** The partition has stopped the last batch of this channel at this key. */
-    private record Retry(int channel, long key) {}
+    private record Retry(int channel, long key, boolean wasStuck) {}
 
     final ContendedKeys keys = new ContendedKeys();
     private final PartitionQueue queue;
@@ -42,6 +45,8 @@ final class DeferredCommands {
     private List<Command> waiting = new ArrayList<>();
     /** The clients of the waiting commands, and of the deferred batches in flight. */
     private Set<ResultHandler> clients = new HashSet<>();
+    /** The clients with a waiting command that is older than half of the command timeout. */
+    private final Set<ResultHandler> behind = new HashSet<>();
     /** False if nothing has happened since {@link #takeNext} has searched all commands in vain. */
     private boolean hasChanged;
 
@@ -60,6 +65,11 @@ final class DeferredCommands {
 
     boolean hasClient(ResultHandler client) {
         return clients.contains(client);
+    }
+
+    /** Returns whether another command of this client would probably time out. */
+    boolean isBehind(ResultHandler client) {
+        return behind.contains(client);
     }
 
     // ---- commands step aside
@@ -86,16 +96,18 @@ final class DeferredCommands {
 
     /** Called when the partition has stopped at the first unanswered command of the batch. */
     void onStopped(Batch rest, int answered, long nowNanos) {
+        retries.add(new Retry(rest.channel, rest.keyHash(), keys.isStuck(rest.keyHash())));
         keys.onStopped(rest.keyHash(), rest.isRetry && answered == 0, nowNanos);
-        retries.add(new Retry(rest.channel, rest.keyHash()));
         clients.add(rest.handler());
         queue.clearChannel(rest.channel);
         hasChanged = true;
     }
 
-    /** Puts the commands of this client behind all other commands. */
-    void letOthersPass(ResultHandler client) {
-        List<Command> moved = remove(each -> each.client() == client);
+    /** Puts the clients that use this key behind all other clients. */
+    void letOthersPass(long key) {
+        Set<ResultHandler> users = new HashSet<>();
+        waiting.stream().filter(each -> each.keyHash() == key).forEach(each -> users.add(each.client()));
+        List<Command> moved = remove(each -> users.contains(each.client()));
         waiting.addAll(moved);
     }
 
@@ -103,16 +115,23 @@ final class DeferredCommands {
     void recountClients() {
         clients = clientsInFlight();
         waiting.forEach(each -> clients.add(each.client()));
+        behind.retainAll(clients);
         hasChanged = true;
     }
 
     /** Called regularly, because pauses end. Removes and returns the commands that have timed out. */
     List<Command> takeLate(long nowNanos, RouterSettings settings) {
         keys.forgetOld(nowNanos, settings);
-        if (waiting.isEmpty()) {
+        hasChanged = true;
+        behind.clear();
+        for (Command each : waiting) {
+            if (nowNanos - each.askedNanos() >= settings.commandTimeoutNanos() / 2) {
+                behind.add(each.client());
+            }
+        }
+        if (behind.isEmpty()) {
             return List.of();
         }
-        hasChanged = true;
         List<Command> late = remove(each -> nowNanos - each.askedNanos() >= settings.commandTimeoutNanos());
         if (!late.isEmpty()) {
             recountClients();
@@ -131,13 +150,15 @@ final class DeferredCommands {
                 batch.channel = retry.channel;
                 batch.isRetry = true;
                 return batch;
+            } else if (retry.wasStuck) {
+                letOthersPass(retry.key);
             }
         }
         if (!hasChanged || waiting.isEmpty() || freeBatches() == 0) {
             return null;
         }
         Choice choice = new Choice(clock.monotonicNanos(), settings);
-        if (stuckBatches() < STUCK_BATCHES_MAX) {
+        if (stuckBatches(false) == 0) {
             choice.addClients(key -> keys.isStuck(key) && !isAwaited(key));
         }
         if (choice.isEmpty()) {
@@ -153,7 +174,7 @@ final class DeferredCommands {
      */
     private Batch retry(long key, long nowNanos, RouterSettings settings) {
         boolean isStuck = keys.isStuck(key);
-        if (freeBatches() == 0 || (isStuck && (isAwaited(key) || stuckBatches() >= STUCK_BATCHES_MAX))) {
+        if (freeBatches() == 0 || (isStuck && (isAwaited(key) || stuckBatches(true) >= STUCK_RETRIES_MAX))) {
             return null;
         }
         Choice choice = new Choice(nowNanos, settings);
@@ -185,8 +206,8 @@ final class DeferredCommands {
         return free;
     }
 
-    private int stuckBatches() {
-        return countInFlight(batch -> keys.isStuck(batch.keyHash()));
+    private int stuckBatches(boolean areRetries) {
+        return countInFlight(batch -> batch.isRetry == areRetries && keys.isStuck(batch.keyHash()));
     }
 
     private int countInFlight(Predicate<Batch> counts) {
@@ -218,16 +239,18 @@ final class DeferredCommands {
         private final RouterSettings settings;
         private final List<Command> chosen = new ArrayList<>();
         private final Set<ResultHandler> chosenClients = new HashSet<>();
-        /** Only one deferred batch of writes may be large, because the replicas keep the results of each channel. */
+        private final Set<Long> pausedKeys = new HashSet<>();
+        /** Replicas keep the results of each channel. So apart from stuck keys, only one batch may return large values. */
         private final boolean mustBeSmall;
 
         private long commandBytes = queue.headerBytes();
         private long resultBytes;
+        private long valueBytes;
 
         Choice(long nowNanos, RouterSettings settings) {
             this.nowNanos = nowNanos;
             this.settings = settings;
-            mustBeSmall = queue.write && countInFlight(batch -> batch.mostBytes >= settings.joiningMaxBytes()) > 0;
+            mustBeSmall = countInFlight(batch -> batch.returnsLargeValues && !keys.isStuck(batch.keyHash())) > 0;
         }
 
         boolean isEmpty() {
@@ -235,7 +258,7 @@ final class DeferredCommands {
         }
 
         boolean hasLargeWaiting() {
-            return waiting.stream().anyMatch(each -> each.resultBytes() >= settings.joiningMaxBytes());
+            return waiting.stream().anyMatch(each -> valueBytesOf(each) >= settings.joiningMaxBytes());
         }
 
         /** Adds the commands of the chosen clients, and of the clients whose first command has such a key. */
@@ -245,16 +268,20 @@ final class DeferredCommands {
 
         /** Adds the wanted commands, but no command that would pass an earlier command of its client. */
         void add(Predicate<Command> isWanted) {
-            Set<ResultHandler> behind = clientsInFlight();
+            Set<ResultHandler> blocked = clientsInFlight();
             remove(each -> {
-                if (behind.contains(each.client()) || !isWanted.test(each) || !admits(each)) {
-                    behind.add(each.client());
+                if (isEmpty() && nowNanos < each.pausedUntilNanos()) {
+                    pausedKeys.add(each.keyHash()); // later commands for the key must not pass this command
+                }
+                if (blocked.contains(each.client()) || !isWanted.test(each) || !admits(each)) {
+                    blocked.add(each.client());
                     return false;
                 }
                 chosen.add(each);
                 chosenClients.add(each.client());
                 commandBytes += each.bytes().length;
                 resultBytes += each.resultBytes();
+                valueBytes += valueBytesOf(each);
                 return true;
             });
         }
@@ -263,13 +290,17 @@ final class DeferredCommands {
         private boolean admits(Command next) {
             long commands = commandBytes + next.bytes().length;
             long results = resultBytes + next.resultBytes();
-            if ((isEmpty() && nowNanos < next.pausedUntilNanos())
-                    || (mustBeSmall && Math.max(commands, results) >= settings.joiningMaxBytes())) {
+            if (pausedKeys.contains(next.keyHash())
+                    || (mustBeSmall && valueBytes + valueBytesOf(next) >= settings.joiningMaxBytes())) {
                 return false;
             }
             return isEmpty()
                     || (PartitionQueue.fits(chosen.size() + 1, commands, results, settings)
                             && Math.abs(next.askedNanos() - chosen.get(0).askedNanos()) < settings.commandTimeoutNanos() / 4);
+        }
+
+        private long valueBytesOf(Command command) {
+            return command.resultBytes() - queue.mostResultBytes(command.bytes().length, 0);
         }
 
         /** Returns null if no command was chosen. */
@@ -279,6 +310,7 @@ final class DeferredCommands {
             }
             Batch batch = Batch.of(queue, chosen, settings);
             batch.isDeferred = true;
+            batch.returnsLargeValues = valueBytes >= settings.joiningMaxBytes();
             batch.channel = queue.freeChannel();
             return batch;
         }

@@ -12,17 +12,17 @@ final class OldLocks {
     /** A partition refuses such a command at once, so the router pauses between its tries. */
     static final long PAUSE_NANOS = 50 * Clock.NANOS_PER_MILLI;
 
+    private static final long NEVER = Long.MAX_VALUE;
+
     private final RouterSettings settings;
-    /** By partition: since when this router has watched its old locks. */
+    /** By partition: since when this router has watched its old locks; {@link #NEVER} if it has met none. */
     private final long[] sinceNanos;
-    /** By partition: a refusal after this time belongs to another outage. */
-    private final long[] untilNanos;
+    /** A refusal of any partition after this time belongs to another outage. */
+    private long untilNanos = Long.MIN_VALUE;
 
     OldLocks(int partitions, RouterSettings settings) {
         this.settings = settings;
         sinceNanos = new long[partitions];
-        untilNanos = new long[partitions];
-        Arrays.fill(untilNanos, Long.MIN_VALUE);
     }
 
     /** Called when the first unanswered command of the batch was refused. Returns whether the router should try it again. */
@@ -30,10 +30,11 @@ final class OldLocks {
         int partition = batch.partition();
         long timeoutNanos = settings.commandTimeoutNanos();
         long watchedSinceNanos = batch.queue.deferred.keys.onRefused(batch.keyHash(), nowNanos);
-        if (nowNanos > untilNanos[partition]) {
-            sinceNanos[partition] = watchedSinceNanos;
+        if (nowNanos > untilNanos) {
+            Arrays.fill(sinceNanos, NEVER);
         }
-        untilNanos[partition] = nowNanos + timeoutNanos;
+        untilNanos = nowNanos + timeoutNanos;
+        sinceNanos[partition] = Math.min(sinceNanos[partition], watchedSinceNanos);
         // A write that timed out during another try would have an unknown outcome.
         long neededNanos = 2 * (PAUSE_NANOS + batch.attemptAgeNanos(nowNanos)) + timeoutNanos / 20;
         boolean hasTime = nowNanos + neededNanos < batch.askedNanos() + timeoutNanos;

@@ -177,11 +177,11 @@ final class PartitionQueue {
 
     /**
      * No write passes a batch with an unknown outcome. Suppose its client has given up, and sets the key again through a
-     * new connection: a late copy of the batch must not undo this set.
+     * new connection: a late copy of the batch must not undo this set. A relay may delay a given-up write, too.
      */
     private boolean mayUseAnotherChannel() {
         for (Batch batch : inFlight) {
-            if (batch.uncertain) {
+            if (batch.uncertain || (batch.isDeferred && !batch.isInFirstDirectAttempt() && batch.hasGivenUpWrite())) {
                 return false;
             }
         }
@@ -340,7 +340,7 @@ final class PartitionQueue {
      * Returns the largest size that the result of a command can have. The result may repeat the key, which is a part of
      * the command. Returns 0 for a read, because a partition answers only as many reads as fit into one frame.
      */
-    private long mostResultBytes(long commandBytes, long resultBytes) {
+    long mostResultBytes(long commandBytes, long resultBytes) {
         return write ? RESULT_BYTES + commandBytes + resultBytes : 0;
     }
 
@@ -427,12 +427,12 @@ final class PartitionQueue {
      * batch: the waiting clients step aside, and the commands of the other clients become the next batch.
      */
     void stepAside(Batch rest, List<Batch.Command> refused, RouterSettings settings) {
-        ResultHandler stopped = rest.commandCount() == 0 ? null : rest.handler();
+        long stoppedKey = rest.commandCount() == 0 ? 0 : rest.keyHash();
         deferred.takeWaitingClients(rest, refused);
         if (rest.commandCount() > 0) {
             sealed.addFirst(rest.takeOut(each -> true, settings));
-        } else if (!write && stopped != null) {
-            deferred.letOthersPass(stopped); // it may be a long get
+        } else if (!write && stoppedKey != 0) {
+            deferred.letOthersPass(stoppedKey); // it may be a long get
         }
     }
 

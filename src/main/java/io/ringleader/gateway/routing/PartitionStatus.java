@@ -61,10 +61,12 @@ public final class PartitionStatus {
 
     /**
      * Returns whether a command for the partition has waited for half of the command timeout and was not even sent yet.
-     * If so, a new command would probably time out, too, so the caller should refuse it immediately.
+     * If so, a new command would probably time out, too, so the caller should refuse it immediately. A deferred command
+     * counts only for its own client.
      */
-    public boolean isBehind(int partition, boolean write, long nowNanos) {
-        return queues.of(partition, write).hasWaitedSince(nowNanos - settings.commandTimeoutNanos() / 2);
+    public boolean isBehind(int partition, boolean write, ResultHandler client, long nowNanos) {
+        PartitionQueue queue = queues.of(partition, write);
+        return queue.deferred.isBehind(client) || queue.hasWaitedSince(nowNanos - settings.commandTimeoutNanos() / 2);
     }
 
     /** Returns the error for a command that is refused because its partition {@link #isBehind is behind}. */

@@ -314,7 +314,9 @@ public final class Router {
             failures.dropUnwantedWrites(batch);
         } else {
             boolean wasSentEmpty = batch.isUsual() && batch.hasGivenUpWrite(); // see Batch.request
-            if (batch.commandCount() > 0 && !dispatched.endsWithOldLock() && !wasSentEmpty) {
+            if (batch.commandCount() > 0 && dispatched.endsWithOldLock()) {
+                queue.clearChannel(batch.channel); // the next key may be locked, too
+            } else if (batch.commandCount() > 0 && !wasSentEmpty) {
                 queue.deferred.onStopped(batch, dispatched.count(), clock.monotonicNanos());
             }
             queue.stepAside(batch, dispatched.refused(), settings);
@@ -376,6 +378,11 @@ public final class Router {
 
     /** Describes the commands without a result, for tests; empty if there are none. */
     public String unfinished() {
+        for (PartitionQueue queue : queues) {
+            if (!queue.deferred.isEmpty()) {
+                return " router: partition " + queue.partition + " has deferred commands;";
+            }
+        }
         if (requests.size() == 0 && queues.touched() == 0) {
             return "";
         }

@@ -343,7 +343,7 @@ final class InteractiveTransaction implements Budget.Waiter {
     private void readKey(byte[] key) {
         int partition = router.partitionOf(key, 0, key.length);
         KeyRead read = new KeyRead(key);
-        if (router.status.isBehind(partition, false, clock.monotonicNanos())) {
+        if (router.status.isBehind(partition, false, read, clock.monotonicNanos())) {
             // Do not wait for a partition in which other commands have already waited too long. Otherwise the waiting
             // transactions could take all the memory that open transactions may use.
             coordinator.soon(() -> read.onFailure(false, 0, "not read: " + PartitionStatus.behind(partition), false));

@@ -44,6 +44,10 @@ final class MultiKeyGet {
     private int tries;
     /** The length of the last pause of transactions that this get has begun; 0 if there was none. */
     int pausedMillis;
+    /** The shortest time between two repetitions, which shows how slow the links are. */
+    long shortestTryNanos = Long.MAX_VALUE;
+
+    private long retriedNanos;
 
     /** For each key: the highest applied index of its partition that this node knew when the get was sent. */
     private final long[] knownIndexes;
@@ -106,8 +110,12 @@ final class MultiKeyGet {
     }
 
     /** Called when all keys are read again. Returns how often this has happened. */
-    int onRetry() {
+    int onRetry(long nowNanos) {
         require(!isAccepted, "an accepted get is never read again as a whole");
+        if (tries > 0) {
+            shortestTryNanos = Math.min(shortestTryNanos, nowNanos - retriedNanos);
+        }
+        retriedNanos = nowNanos;
         return ++tries;
     }
 

@@ -147,7 +147,7 @@ final class RepeatedReads {
 
     private void readAgain(MultiKeyGet get) {
         step.endAt(get.first);
-        int tries = get.onRetry();
+        int tries = get.onRetry(services.clock().monotonicNanos());
         if (tries < TRIES) {
             return;
         }
@@ -156,7 +156,8 @@ final class RepeatedReads {
                 .mapToObj(number -> queue.get(number).partition)
                 .collect(Collectors.toSet());
         // Only a pause that was too short makes the next pause longer. Tries between two pauses do not count.
-        int millis = Math.min(PAUSE_MAX_MILLIS, Math.max(PAUSE_MILLIS, 2 * get.pausedMillis));
+        long leastMillis = Math.max(PAUSE_MILLIS, get.shortestTryNanos / Clock.NANOS_PER_MILLI);
+        int millis = (int) Math.min(PAUSE_MAX_MILLIS, Math.max(leastMillis, 2 * get.pausedMillis));
         if (services.transactions().holds.pause(partitions, millis)) {
             get.pausedMillis = millis;
         }

@@ -155,7 +155,7 @@ final class Steps implements ResultHandler {
         step.onSent(command, number);
         room.onSent(command);
         repeatedReads.onSent(command, number);
-        if (router.status.isBehind(partition, write, nowNanos)) {
+        if (router.status.isBehind(partition, write, this, nowNanos)) {
             onFailure(write, number, Outcomes.withoutEffect(write, PartitionStatus.behind(partition)), false);
             return;
         }

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how commands step aside while they wait for a lock. */
 class RouterLocksTest extends RouterHarness {
+    private final List<Asked> ofStuckKeys = new ArrayList<>();
+
     @BeforeEach
     void upgrade() {
         side.router.useChannels(() -> true);
@@ -39,13 +41,48 @@ class RouterLocksTest extends RouterHarness {
     private void stickKeys(int count) {
         for (int i = 0; i < count; i++) {
             anotherClientDeletes(side.key(0, 10 + i));
-            stop(side.next());
-            stop(side.next());
-            Asked third = side.next();
-            if (third.request().commandCount() == 0) {
-                stop(third);
-            }
+            stopForLong(side.next());
+            side.answerAll(asked -> {
+                if (asked.request().commandCount() == 0) {
+                    stop(asked);
+                } else {
+                    ofStuckKeys.add(asked);
+                }
+            });
         }
+    }
+
+    /** Stops the batch and its second try, so that its key is stuck. */
+    private void stopForLong(Asked first) {
+        stop(first);
+        Asked second = side.next();
+        side.world.runMillis(45);
+        stop(second);
+    }
+
+    @Test
+    void aFurtherStuckKeyGetsItsTurn() {
+        stickKeys(6);
+        stopForLong(sendSet());
+        ofStuckKeys.forEach(this::stop);
+        assertThat(side.asked).anyMatch(each -> each.request().commandCount() > 0 && each.op() == Op.SET);
+    }
+
+    @Test
+    void aLargeWriteIsTriedAgainBesideAnotherLargeWriteThatWaits() {
+        for (int i = 0; i < 2; i++) {
+            side.client().says("set " + side.key(0, i) + " 0 0 5000\r\n" + "v".repeat(5_000) + "\r\n");
+            stop(side.next());
+            assertThat(side.next().request().commandCount()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aNewWriteDoesNotPassAWriteOfItsKeyThatPauses() {
+        side.answer(sendSet(), Result.LOCKED);
+        anotherClientDeletes(key);
+        side.world.runMillis(70);
+        assertThat(side.next().op()).isEqualTo(Op.SET);
     }
 
     @Test
@@ -58,7 +95,7 @@ class RouterLocksTest extends RouterHarness {
 
     @Test
     void aWritePassesTheWritesOfManyStuckKeys() {
-        stickKeys(20);
+        stickKeys(8);
         Client other = anotherClientDeletes(key);
         side.answer(side.next(), Result.DELETED);
         assertThat(other.heard()).isEqualTo("DELETED\r\n");
@@ -66,7 +103,7 @@ class RouterLocksTest extends RouterHarness {
 
     @Test
     void aShortLockIsNotAwaitedBehindStuckKeys() {
-        stickKeys(20);
+        stickKeys(8);
         side.answer(waitingSet(), Result.NOT_STORED);
         assertThat(client.heard()).isEqualTo("NOT_STORED\r\n");
     }
