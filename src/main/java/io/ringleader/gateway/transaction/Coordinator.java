@@ -167,7 +167,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         public void onGranted() {
             if (client != null) {
                 List<Key> doubted = queues.doubted(plan);
-                place = queues.join(plan, plan.isRun() ? () -> attempt(this) : () -> attemptFirst(this, doubted));
+                place = queues.join(plan, plan.isRun() ? () -> attempt(this) : () -> attemptUnlessStale(this, doubted));
                 leaveQueuesIfStuck(clock.monotonicNanos());
                 place.beginIfDue();
             }
@@ -524,7 +524,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         }
     }
 
-    private void attemptFirst(Transaction transaction, List<Key> doubted) {
+    private void attemptUnlessStale(Transaction transaction, List<Key> doubted) {
         recheck(transaction, doubted, false, () -> attemptIfInTime(transaction));
     }
 
@@ -538,13 +538,20 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         transaction.order.onDead(dead, nowNanos - dead.beganNanos >= voteWaitMaxNanos);
         transaction.attempt = null;
         transaction.place.onBusy();
-        List<Key> keys = dead.busyKeys().stream()
-                .filter(key -> rivalry.insists() || (transaction.plan.updates(key) && !dead.isOfOnePartition()))
-                .toList();
-        recheck(transaction, keys, rivalry.insists() && !hasOlderRivalHere(transaction), () -> {
-            long pauseNanos = rivalry.pauseNanos(clock.monotonicNanos(), transaction.place.isAwaited(), random);
-            loop.schedule(pauseNanos, () -> attemptIfInTime(transaction));
-        });
+        if (rivalry.insists()) {
+            // The reads end when the keys become free, so the pauses of all rivals begin at the same moment.
+            recheck(transaction, dead.busyKeys(), !hasOlderRivalHere(transaction), () -> pause(transaction, List.of()));
+        } else if (dead.isOfOnePartition()) {
+            pause(transaction, List.of()); // its attempts lock nothing
+        } else {
+            pause(transaction, dead.busyKeys().stream().filter(transaction.plan::updates).toList());
+        }
+    }
+
+    /** @param doubted the keys to read between the pause and the next attempt */
+    private void pause(Transaction transaction, List<Key> doubted) {
+        long pauseNanos = transaction.rivalry.pauseNanos(clock.monotonicNanos(), transaction.place.isAwaited(), random);
+        loop.schedule(pauseNanos, () -> attemptUnlessStale(transaction, doubted));
     }
 
     /** If so, the transaction must not reserve its keys, because that would also keep the older transaction out. */

@@ -14,8 +14,7 @@ final class PrepareOrder {
      * From this attempt on, the coordinator asks one participant after the other, in ascending order of the partitions.
      * Suppose two transactions need the same keys in two partitions. If each transaction locks one of the keys, neither
      * gets both, and both have to try again. In ascending order, both transactions need the same key first, and only
-     * the transaction that gets this key goes on to the other key. A transaction with fewer participants begins earlier,
-     * because the order costs it fewer round trips.
+     * the transaction that gets this key goes on to the other key.
      */
     private static final int ORDERLY_FROM = 4;
 
@@ -57,9 +56,17 @@ final class PrepareOrder {
             return List.of(slow, partitions);
         }
         int[] silent = Arrays.stream(partitions).filter(isSilent).toArray();
-        int orderlyFrom = Math.min(partitions.length, Marks.size("first orderly attempt", 1, ORDERLY_FROM));
-        boolean isOrderly = attempt >= orderlyFrom && (hasLockedInVain || attempt == 1);
-        return silent.length > 0 || isOrderly ? oneByOne(silent) : List.of(partitions);
+        return silent.length > 0 || isOrderly() ? oneByOne(silent) : List.of(partitions);
+    }
+
+    /**
+     * A transaction with few participants becomes orderly earlier, because that costs it few round trips. But a transaction
+     * that expects versions stays fast, because any commit of a rival would refuse it.
+     */
+    private boolean isOrderly() {
+        int from = Marks.size("first orderly attempt", 1, ORDERLY_FROM);
+        boolean isEarly = plan.versioned.isEmpty() && attempt >= plan.partitions().length;
+        return (attempt >= from || isEarly) && (hasLockedInVain || from == 1);
     }
 
     /**
