@@ -39,7 +39,7 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
 
     private static final long EVICTION_MAX_MILLIS = 3_000;
     /** After this time, preferred leaders have begun to take their partitions back. */
-    private static final long RETURN_MILLIS = 6_500;
+    static final long RETURN_MILLIS = 6_500;
 
     private static final int TRANSACTIONS = 200;
     private static final long REMEMBERED_MAX_BYTES = 16 << 10;

@@ -91,6 +91,8 @@ final class Plan {
     long syncMillis;
     /** The heap for which the nodes compute their limits, as real nodes do; 0 if the limits are drawn and small. */
     long heapBytes;
+    /** Whether all loops and disks are fast as long as no fault hits them. */
+    boolean hasFastMachines = true;
 
     final Set<Workload> workloads = EnumSet.noneOf(Workload.class);
     final Mix mix;
@@ -104,6 +106,7 @@ final class Plan {
 
     final CachePlan cache;
     final ProxyPlan proxies;
+    final LockPlan locks;
     /** The checks after a disaster need room for their writes, so runs with a full memory have no disaster. */
     final boolean hasDisaster;
     /** The checks after the mistakes of operators need room, too. And no earlier flush may be waiting. */
@@ -136,14 +139,13 @@ final class Plan {
                 : Lasting.NEVER;
         clocksApart = random.nextInt(theme == Theme.CLOCKS ? 2 : 4) == 0;
         drawCluster(random);
-        boolean isFast = true;
         if (mode == Mode.ORDINARY_DAY) {
             drawRealFile(random);
         } else if (slow != null) {
             drawFileOfSlowCluster(random);
         } else {
             drawLimits(random);
-            isFast = drawSpeed(random);
+            hasFastMachines = drawSpeed(random);
         }
         steady = lasting != Lasting.NEVER || random.nextInt(4) == 0
                 ? Crowd.Habits.steady(random, (int) cluster.itemMaxBytes)
@@ -154,7 +156,7 @@ final class Plan {
                 ? 0
                 : pick(random, 0.0, theme == Theme.SECOND_PROCESSES ? 1.0 : 0.2, 0.6);
         boolean isLight = greedy == null || (heapBytes > 0 && greedy.clients() <= 30 && !greedy.isRude());
-        load = new Answers.Load(isFast && isLight, syncMillis, mayFill, valueMaxBytes());
+        load = new Answers.Load(hasFastMachines && isLight, syncMillis, mayFill, valueMaxBytes());
         cache = CachePlan.draw(random, this);
         loadsHealing = random.nextInt(3) == 0;
         hasDisaster = isLongStorm && !mayFill && random.nextInt(DISASTER_ONE_IN) == 0;
@@ -165,6 +167,7 @@ final class Plan {
                 && random.nextInt(isShort ? 8 : 3) == 0;
         faultOfDay = victims == NOBODY ? null : OrdinaryDay.drawFault(random, isDayOfProxies());
         proxies = ProxyPlan.draw(random, this);
+        locks = LockPlan.draw(random, this);
     }
 
     private static Mode shortMode(long seed) {
@@ -431,7 +434,7 @@ final class Plan {
                 + (loadsHealing ? ", healing under load, " : ", ") + workloads
                 + (workloads.contains(Workload.HISTORY) ? ", " + mix : "")
                 + (steady == null ? "" : ", steady " + steady) + (greedy == null ? "" : ", greedy " + greedy)
-                + (proxies.count() == 0 ? "" : ", " + proxies) + (hasDisaster ? ", a disaster" : "")
+                + (proxies.count() == 0 ? "" : ", " + proxies) + locks + (hasDisaster ? ", a disaster" : "")
                 + (hasMistakes ? ", mistakes" : "") + "; " + faultMillis
                 + " ms of faults: " + faults + (faultOfDay == null ? "" : ", then " + faultOfDay.name());
     }

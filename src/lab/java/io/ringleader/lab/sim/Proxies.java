@@ -40,6 +40,9 @@ public final class Proxies {
 
     private final Map<Integer, ProxyPlan.Choices> choices = new HashMap<>();
 
+    /** By proxy: the choices to which it returns after its time with a single link. */
+    private final Map<Integer, ProxyPlan.Choices> usualChoices = new HashMap<>();
+
     /** The processes that have not been ready yet. */
     private final Set<SimProxy> starting = new HashSet<>();
 
@@ -166,6 +169,22 @@ public final class Proxies {
         starting.remove(old);
         withoutId.remove(old);
         start(proxy, members());
+    }
+
+    /** Restarts the proxy with {@code --only-servers}, so that this node relays all its batches. */
+    void restartWithSingleLink(int proxy, int node) {
+        ProxyPlan.Choices usual = choices.get(proxy);
+        usualChoices.put(proxy, usual);
+        List<HostPort> servers = List.of(cluster.member(node).client());
+        choices.put(proxy, new ProxyPlan.Choices(usual.zone(), usual.cluster(), servers));
+        cluster.note(SimCluster.host(proxy) + " may dial only node " + node);
+        coverage.saw(Sight.PROXY_WITH_SINGLE_LINK);
+        restart(proxy);
+    }
+
+    void restartWithUsualLinks(int proxy) {
+        choices.put(proxy, usualChoices.remove(proxy));
+        restart(proxy);
     }
 
     /** @param known the {@code --servers} of a proxy without {@code --only-servers} */

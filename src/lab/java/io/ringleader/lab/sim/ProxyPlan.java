@@ -21,6 +21,7 @@ import java.util.Random;
  */
 record ProxyPlan(int count, int percent, int ids, int reservedTicks, long stateMaxBytes, OnlyServers onlyServers) {
     private static final int USUAL_TICKS = 600;
+    private static final int USUAL_ANNOUNCE_TICKS = 10;
     private static final int ONE_IN = 3;
 
     /** One refused transaction exceeds this limit, so leaders soon fence off its proxy. */
@@ -105,8 +106,14 @@ record ProxyPlan(int count, int percent, int ids, int reservedTicks, long stateM
                 Draws.some(random, members, servers));
     }
 
-    /** These sizes of the product belong together: with few ids and the usual timer, each restart would take a minute. */
+    /**
+     * These sizes of the product belong together. With few ids and the usual timer, each restart would take a minute. With a
+     * short timer and the usual announcements, a healthy proxy with a single link would lose its id.
+     */
     Map<String, Integer> sizes() {
-        return Map.of("ids of proxies", ids, "ticks until the id of a proxy is free", reservedTicks);
+        return Map.of(
+                "ids of proxies", ids,
+                "ticks until the id of a proxy is free", reservedTicks,
+                "ticks between announcements of ids", Math.min(USUAL_ANNOUNCE_TICKS, reservedTicks / 2));
     }
 }

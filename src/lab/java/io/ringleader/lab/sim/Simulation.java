@@ -23,9 +23,11 @@ import io.ringleader.lab.sim.workload.Crowd;
 import io.ringleader.lab.sim.workload.Ears;
 import io.ringleader.lab.sim.workload.ImpatientClients;
 import io.ringleader.lab.sim.workload.MixedWorkload;
+import io.ringleader.lab.sim.workload.OldLocks;
 import io.ringleader.lab.sim.workload.OvertakenReads;
 import io.ringleader.lab.sim.workload.ProxyScripts;
 import io.ringleader.lab.sim.workload.Regulars;
+import io.ringleader.lab.sim.workload.Rivals;
 import io.ringleader.lab.sim.workload.Rush;
 import io.ringleader.lab.sim.workload.Workload;
 import io.ringleader.lab.trace.TraceRecorder;
@@ -43,6 +45,7 @@ import java.util.stream.Stream;
  * phases:
  *
  * <ol>
+ *   <li>A {@link Contest}, in some runs: clients compete for locks in the healthy cluster.
  *   <li>Work: clients work. In a storm, faults begin and end meanwhile. A {@link SlowCluster} must keep serving.
  *   <li>The verdict of the {@link Mode}: one fault hits an {@link OrdinaryDay}, an overload ends, or only a majority is
  *       healed after a storm, see {@link Progress}. Short runs omit this phase, or only look for leaks.
@@ -167,6 +170,7 @@ public final class Simulation {
         try {
             Marks.simulate(sizes, () -> {
                 begin();
+                runContest();
                 switch (plan.mode) {
                     case ORDINARY_DAY -> runOrdinaryDay();
                     case OVERLOAD -> runOverload();
@@ -214,6 +218,16 @@ public final class Simulation {
         zones = new ZoneWatch(cluster);
         zones.watch();
         heaps.keepBudgets();
+    }
+
+    /** The rivals stay among the clients, so their refusals are also judged during the faults. */
+    private void runContest() {
+        Optional<Rivals> rivals =
+                plan.locks.rivals().map(habits -> new Rivals(cluster, new Random(random.nextLong()), coverage, habits));
+        rivals.ifPresent(clients::add);
+        if (plan.locks.hasContest()) {
+            new Contest(cluster, random, coverage).run(rivals);
+        }
     }
 
     private void runOrdinaryDay() {
@@ -437,14 +451,25 @@ public final class Simulation {
         }
     }
 
-    private void requireDurability() {
+    private void crashAndStartAll() {
         scene.disturb("power loss of all nodes");
         cluster.nodes().forEach(cluster::crash);
         setClocksApart();
-        for (int node : Draws.some(random, cluster.nodes(), cluster.nodes().size())) {
+        List<Integer> nodes = Draws.some(random, cluster.nodes(), cluster.nodes().size());
+        for (int node : nodes) {
             start(node);
-            cluster.runMillis(plan.clocksApart ? pick(random, 0, 100, 1_500, 4_000) : 0);
+            // After the last start, a pause would let the old locks end before any command meets them.
+            boolean pauses = plan.locks.crashesWithLocks() ? node != nodes.get(nodes.size() - 1) : plan.clocksApart;
+            cluster.runMillis(pauses ? pick(random, 0, 100, 1_500, 4_000) : 0);
             scene.disturb("start of a node");
+        }
+    }
+
+    private void requireDurability() {
+        if (plan.locks.crashesWithLocks()) {
+            new OldLocks(cluster, random, coverage).run(this::crashAndStartAll);
+        } else {
+            crashAndStartAll();
         }
         cluster.awaitLeaders().awaitVoters();
         cluster.runMillis(plan.cluster.lookUpsMillis()); // now each node can reach all others

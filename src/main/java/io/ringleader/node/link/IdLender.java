@@ -2,6 +2,7 @@ package io.ringleader.node.link;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.LoopRef;
+import io.ringleader.mark.Marks;
 import io.ringleader.node.peer.IdMessage;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -88,7 +89,7 @@ final class IdLender {
     void tick(Set<Integer> linked, boolean hasLinks) {
         pool.tick(linked);
         remote.tick();
-        if (++ticks % ANNOUNCE_TICKS == 0 && hasLinks) {
+        if (++ticks % Marks.size("ticks between announcements of ids", 2, ANNOUNCE_TICKS) == 0 && hasLinks) {
             announce(new IdMessage.InUse(IdPool.toBits(heard)));
         }
     }

@@ -1,0 +1,79 @@
+package io.ringleader.lab.sim;
+
+import static io.ringleader.lab.sim.Draws.pick;
+
+import io.ringleader.lab.sim.workload.Bystanders;
+import io.ringleader.lab.sim.workload.Rivals;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/**
+ * Clients compete for locks before any fault has happened, so nothing excuses a long wait. {@link Rivals} must not starve,
+ * and {@link Bystanders} must not notice the locks. Meanwhile some proxies have only a single link.
+ */
+record Contest(SimCluster cluster, Random random, Coverage coverage) {
+    /** A link takes at most this share of the command timeout, so that the timeout is enough for many turns. */
+    private static final int DELAYS_PER_TIMEOUT = 500;
+
+    void run(Optional<Rivals> rivals) {
+        Proxies proxies = cluster.proxies();
+        List<Integer> narrowed =
+                proxies.started().stream().filter(proxy -> random.nextBoolean()).toList();
+        narrowed.forEach(proxy -> proxies.restartWithSingleLink(proxy, cluster.anyNode(random)));
+        cluster.runMillis(OrdinaryDay.RETURN_MILLIS);
+        proxies.awaitLinks();
+        rivals.ifPresent(this::race);
+        watchBystanders();
+        cluster.requireNothingLeftBehind();
+        narrowed.forEach(proxies::restartWithUsualLinks);
+        proxies.awaitLinks();
+    }
+
+    /** The race lasts so long that a starving transaction times out. */
+    void race(Rivals rivals) {
+        long timeoutMillis = cluster.options().commandTimeoutMillis;
+        delayLinks(timeoutMillis / DELAYS_PER_TIMEOUT);
+        rivals.race(drawGateways(), timeoutMillis * 5 / 4);
+        delayLinks(0);
+        for (int node : cluster.nodes()) {
+            TextClient client = cluster.client(node);
+            if (!client.ask("stats transactions").contains("STAT settled 0\r\n")) {
+                throw cluster.failure("A leader ends the transaction of a healthy gateway: node " + node);
+            }
+            client.close();
+        }
+    }
+
+    void watchBystanders() {
+        List<Integer> gateways = drawGateways();
+        int first = gateways.get(0);
+        int second = gateways.get(1 % gateways.size());
+        long delayMillis = pick(random, 0, 0, 1, 5);
+        // Without a delay, a message takes up to 1 ms. A sync may have to wait for the previous sync.
+        long roundTripMillis = 2 * (delayMillis + 1) + 1 + 2 * cluster.options().diskDelayNanos / 1_000_000;
+        delayLinks(delayMillis);
+        new Bystanders(cluster, random, coverage, first, roundTripMillis).besideBusyGateway(second);
+        if (Proxies.isProxy(first)) {
+            new Bystanders(cluster, random, coverage, second, roundTripMillis).besideFrozenProxy(first);
+        }
+        delayLinks(0);
+    }
+
+    /** The proxies come first, because most applications use them. */
+    private List<Integer> drawGateways() {
+        List<Integer> gateways = new ArrayList<>(Draws.some(random, cluster.proxies().started(), Integer.MAX_VALUE));
+        gateways.addAll(Draws.some(random, cluster.nodes(), pick(random, 2, Integer.MAX_VALUE)));
+        return gateways;
+    }
+
+    private void delayLinks(long millis) {
+        cluster.note("all links between nodes and proxies are delayed by " + millis + " ms");
+        List<Integer> servers = new ArrayList<>(cluster.nodes());
+        servers.addAll(cluster.proxies().all());
+        for (int from : servers) {
+            servers.forEach(to -> cluster.world().delayLink(SimCluster.host(from), SimCluster.host(to), millis));
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.ringleader.lab.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.lab.sim.workload.Bystanders;
+import io.ringleader.lab.sim.workload.OldLocks;
+import io.ringleader.lab.sim.workload.Rivals;
+import io.ringleader.lab.sim.workload.Rivals.Move;
+import io.ringleader.node.OneThreadCluster;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Lets clients compete for locks at two proxies. The workloads fail by themselves if an answer is wrong or late. */
+class ContestTest {
+    private static final int PROXY = 101;
+    private static final int OTHER_PROXY = 102;
+    private static final long ROUND_TRIP_MILLIS = 4;
+
+    private final Coverage coverage = new Coverage();
+    private final Random random = new Random(1);
+    private final OneThreadCluster cluster =
+            OneThreadCluster.forProxies(1, options -> options.commandTimeoutMillis = 5_000);
+
+    ContestTest() {
+        cluster.proxies().begin(ProxyPlan.usual(2, 100), random, coverage);
+        cluster.proxies().awaitLinks();
+    }
+
+    private void race(int clients, Move... moves) {
+        Rivals.Habits habits = new Rivals.Habits(clients, 2, List.of(moves));
+        new Contest(cluster, random, coverage).race(new Rivals(cluster, random, coverage, habits));
+    }
+
+    private void assertSeen(Sight sight) {
+        assertThat(coverage.count(sight.toString())).as(sight.toString()).isPositive();
+    }
+
+    @Test
+    void aTransactionIsRefusedOnlyIfARivalHasChangedItsKey() {
+        race(3, Move.CAS, Move.CHECK, Move.INTERACTIVE);
+        assertSeen(Sight.RIVAL_REFUSED);
+    }
+
+    @Test
+    void aNamedTransactionIsNotRefusedForTheEffectOfItsCopy() {
+        race(2, Move.TWICE);
+        assertSeen(Sight.NAME_SENT_TWICE);
+    }
+
+    @Test
+    void aBlindWriterDoesNotStarveTheWriterOfAnotherProxy() {
+        race(2, Move.BLIND);
+        assertSeen(Sight.RIVALS_RACED);
+    }
+
+    @Test
+    void leadersDoNotEndTheTransactionsOfAProxyWithASingleLink() {
+        cluster.proxies().restartWithSingleLink(PROXY, cluster.followerOf(0));
+        cluster.proxies().awaitLinks();
+        race(2, Move.CAS);
+        assertSeen(Sight.RIVALS_RACED);
+    }
+
+    @Test
+    void aBystanderDoesNotWaitForTheLocksOfAFrozenProxy() {
+        new Bystanders(cluster, random, coverage, PROXY, ROUND_TRIP_MILLIS).besideFrozenProxy(OTHER_PROXY);
+        assertSeen(Sight.BYSTANDERS_BESIDE_FROZEN_PROXY);
+    }
+
+    @Test
+    void commandsWaitForOldLocksIfNodesStartSecondsApart() {
+        new OldLocks(cluster, random, coverage).run(() -> {
+            int first = cluster.leaderOf(0);
+            cluster.nodes().forEach(cluster::crash);
+            cluster.start(first);
+            cluster.runMillis(4_000);
+            cluster.start();
+        });
+        assertSeen(Sight.CRASH_WITH_LOCKS);
+    }
+}
