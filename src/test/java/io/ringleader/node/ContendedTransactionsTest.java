@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Clients at different proxies want the same two keys. Each message between machines takes 10 ms. */
+/** Clients at different proxies want the same two keys. */
 class ContendedTransactionsTest {
     private final OneThreadCluster cluster = OneThreadCluster.forProxies(1, options -> options.partitions = 2);
     private final List<String> hosts =
@@ -16,12 +16,13 @@ class ContendedTransactionsTest {
     private final String a = cluster.keyOf(0, 0);
     private final String b = cluster.keyOf(1, 0);
     private final String setsBoth = Bank.transaction(TextClient.set(a, 0, "1"), TextClient.set(b, 0, "1"));
+    private int delayMillis = 10;
 
     private TextClient atNewProxy() {
         SimProxy proxy = new SimProxy(cluster, hosts.size()).awaitReady();
         hosts.add(proxy.host);
         cluster.world().latency(20_000, 60_000);
-        hosts.forEach(from -> hosts.forEach(to -> cluster.world().delayLink(from, to, 10)));
+        hosts.forEach(from -> hosts.forEach(to -> cluster.world().delayLink(from, to, delayMillis)));
         return proxy.client();
     }
 
@@ -36,14 +37,20 @@ class ContendedTransactionsTest {
         TextClient client = atNewProxy();
         List<String> ofRival = new ArrayList<>();
         writeWithoutBreak(atNewProxy(), ofRival);
-        cluster.runMillis(200);
+        cluster.runMillis(20L * delayMillis);
         assertThat(cluster.millisOf(() -> assertThat(client.ask(transaction)).isEqualTo("STORED")))
-                .isLessThan(1_500);
+                .isLessThan(2_000);
         assertThat(ofRival).containsOnly("STORED");
     }
 
     @Test
     void aProxyThatWritesWithoutABreakDoesNotStarveAnotherProxy() {
+        requireTurnBesideBusyProxy(setsBoth);
+    }
+
+    @Test
+    void aProxyGetsItsTurnEvenIfLocksLastLongerThanAReplicaLetsCommandsWait() {
+        delayMillis = 40;
         requireTurnBesideBusyProxy(setsBoth);
     }
 

@@ -113,9 +113,6 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     /** After a streak, the keys stay free for one round trip and this time, because rivals pause between attempts. */
     private static final long RETRY_NANOS = 3 * Clock.NANOS_PER_MILLI;
 
-    /** A transaction waits for a {@link Recheck} for at most 1 / RECHECK_SHARE of its time. */
-    private static final int RECHECK_SHARE = 10;
-
     /** The search for an older rival looks at this many transactions, to save processor time. */
     private static final int OLDER_RIVALS_MAX = 16;
 
@@ -568,7 +565,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
             otherwise.run();
             return;
         }
-        transaction.recheckUntilNanos = clock.monotonicNanos() + settings.timeoutNanos / RECHECK_SHARE;
+        transaction.recheckUntilNanos = clock.monotonicNanos() + transaction.rivalry.recheckMaxNanos();
         transaction.recheck = new Recheck(router, budget, transaction.plan, keys, finding -> {
             transaction.recheck = null;
             if (finding.stale().isPresent()) {

@@ -24,7 +24,11 @@ final class Rivalry {
     /** Within this time, a gateway with several clients of the key ends its streak by itself. */
     private static final long TURN_MIN_NANOS = 3 * KeyQueues.STREAK_NANOS;
 
+    /** After this time, a replica answers a waiting command even if its key is still locked; see {@code LockWaiters}. */
+    private static final long REPLICA_WAITS_NANOS = 60 * Clock.NANOS_PER_MILLI;
+
     // Shares of the timeout
+    private static final double RECHECK_MAX = 0.1;
     private static final double TURN_MAX = 0.2;
     private static final double OLD = 0.3;
     private static final double OLDEST = 0.8;
@@ -46,10 +50,12 @@ final class Rivalry {
     private long turnBeganNanos;
     private boolean insists;
 
-    /** The cas ids that reads have found. Empty once the transaction has seen a rival. */
+    /** The cas ids that reads have found. */
     private final Map<Key, Long> versions = new HashMap<>();
 
     private boolean hasSeenRival;
+    /** How many more rechecks have found all keys free than have not. */
+    private int freeLead;
 
     Rivalry(long beganNanos, long timeoutNanos) {
         this.beganNanos = beganNanos;
@@ -81,6 +87,15 @@ final class Rivalry {
         return nowNanos - beganNanos >= OLD * timeoutNanos;
     }
 
+    /**
+     * Returns how long the transaction waits for a {@link Recheck}. A reservation ends when the router repeats the read, so
+     * the PREPARE must follow directly. Suppose a round takes 240 ms, and the transaction waited for the result of the
+     * repeated read: the rival would always take the key first.
+     */
+    long recheckMaxNanos() {
+        return insists ? roundNanos + REPLICA_WAITS_NANOS : (long) (RECHECK_MAX * timeoutNanos);
+    }
+
     /** @param isAwaited whether other transactions of this gateway wait for this transaction */
     long pauseNanos(long nowNanos, boolean isAwaited, RandomGenerator random) {
         double youth = Math.max(0, 1 - (nowNanos - beganNanos) / (OLDEST * timeoutNanos));
@@ -90,22 +105,19 @@ final class Rivalry {
     }
 
     void onFound(Recheck.Finding finding) {
-        hasSeenRival |= !finding.wereFree();
+        freeLead += finding.wereFree() ? 1 : -1;
         finding.versions().forEach((key, cas) -> {
             Long before = versions.put(key, cas);
             hasSeenRival |= before != null && !before.equals(cas);
         });
-        if (hasSeenRival) {
-            versions.clear();
-        }
     }
 
     /**
-     * Returns why the transaction has timed out. The vote BUSY has no reason. But if reads have always found the keys free
-     * and unchanged, the likely cause is a {@linkplain TransactionHolds hold}.
+     * Returns why the transaction has timed out. The vote BUSY has no reason. But if reads have mostly found the keys free
+     * and never changed, the likely cause is a {@linkplain TransactionHolds hold}.
      */
     String reason() {
-        return versions.isEmpty()
+        return hasSeenRival || freeLead <= 0
                 ? "busy, other transactions hold its keys"
                 : "busy, its keys were free, so probably gets of several keys, flush_all or backups have paused transactions";
     }
