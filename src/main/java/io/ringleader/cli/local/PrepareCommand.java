@@ -103,6 +103,7 @@ public final class PrepareCommand extends Subcommand {
 
     private Process java(Path work, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(NodeCommand.java(), "-XX:+UseG1GC", "-Xmx256m"));
+        command.add("-XX:TieredStopAtLevel=1"); // the process ends before Java's second compiler pays off
         command.addAll(List.of("-cp", jar.toString()));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)
