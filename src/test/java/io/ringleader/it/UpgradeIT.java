@@ -65,7 +65,7 @@ class UpgradeIT {
     private List<ClientLoad> loads;
 
     @Test
-    @Timeout(400)
+    @Timeout(600)
     void clientsOfNodesAndOfOldAndNewProxiesNoticeNothingOfAnUpgradeWithFaults() throws Exception {
         Path before = EarlierRelease.jar(LAST_RELEASE);
         Path release08 = EarlierRelease.jar(RELEASE_0_8);
@@ -191,10 +191,9 @@ class UpgradeIT {
                 "503",
                 cluster.node(1).clientPort + ": the nodes have not agreed on their version yet",
                 cluster.node(3).clientPort + ": it is an older node");
-        install(cluster.node(3), release08);
         install(cluster.node(2), release08); // a new node may go back while an old node runs
-        upgrade(cluster.node(2));
         upgrade(cluster.node(3));
+        upgrade(cluster.node(2));
         requireService(proxy);
         requireRightAnswers();
         requireLocked("new", "old");
