@@ -76,6 +76,7 @@ class ContendedTransactionsTest {
         winner.send(setsBoth, answer -> {});
         cluster.runMillis(5);
         assertThat(loser.ask("commit")).startsWith("CONFLICT ");
+        cluster.runMillis(200); // node 1 may be a follower
         assertThat(cluster.stats(1, "stats transactions")).containsEntry("parts_refused", "0");
     }
 
