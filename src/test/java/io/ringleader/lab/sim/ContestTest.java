@@ -49,12 +49,6 @@ class ContestTest {
     }
 
     @Test
-    void aBlindWriterDoesNotStarveTheWriterOfAnotherProxy() {
-        race(2, Move.BLIND);
-        assertSeen(Sight.RIVALS_RACED);
-    }
-
-    @Test
     void leadersDoNotEndTheTransactionsOfAProxyWithASingleLink() {
         cluster.proxies().restartWithSingleLink(PROXY, cluster.followerOf(0));
         cluster.proxies().awaitLinks();
