@@ -39,6 +39,12 @@ public interface ResultHandler {
     default void onFailure(boolean write, long slot, String reason, boolean uncertain) {}
 
     /**
+     * Called when a partition has stopped at this command, usually for a lock. The router is about to repeat the command.
+     * The handler must not call the router.
+     */
+    default void onStopped(boolean write, long slot) {}
+
+    /**
      * Returns whether the router must neither send nor repeat this write, because an earlier write has failed or the
      * client has gone. The handler still gets a result or a failure.
      */

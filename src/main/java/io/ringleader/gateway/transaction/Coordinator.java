@@ -536,13 +536,17 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         transaction.attempt = null;
         transaction.place.onBusy();
         if (rivalry.insists()) {
-            // The reads end when the keys become free, so the pauses of all rivals begin at the same moment.
-            recheck(transaction, dead.busyKeys(), !hasOlderRivalHere(transaction), () -> pause(transaction, List.of()));
+            loop.schedule(rivalry.shiftNanos(random), () -> insist(transaction, dead.busyKeys()));
         } else if (dead.isOfOnePartition()) {
             pause(transaction, List.of()); // its attempts lock nothing
         } else {
             pause(transaction, dead.busyKeys().stream().filter(transaction.plan::updates).toList());
         }
+    }
+
+    /** The reads end when the keys become free, so the pauses of all insisting rivals begin at the same moment. */
+    private void insist(Transaction transaction, List<Key> keys) {
+        recheck(transaction, keys, !hasOlderRivalHere(transaction), () -> pause(transaction, List.of()));
     }
 
     /** @param doubted the keys to read between the pause and the next attempt */

@@ -11,6 +11,7 @@ import io.ringleader.store.command.ItemCommand;
 import io.ringleader.store.command.Options;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultReader;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ final class Recheck implements ResultHandler {
     /**
      * @param stale a key for which the transaction must be refused
      * @param versions the cas ids of the keys that were read; 0 for a missing item
-     * @param wereFree whether each key was read, and so was free at some moment
+     * @param wereFree whether each key was read, and no read is known to have met a lock
      */
     record Finding(Optional<Key> stale, Map<Key, Long> versions, boolean wereFree) {}
 
@@ -52,12 +53,16 @@ final class Recheck implements ResultHandler {
     private TransactionPlan plan;
     private Consumer<Finding> then;
 
+    /** The partitions that have neither answered nor stopped a read through the log. */
+    private final BitSet reserving = new BitSet(0);
+
+    private boolean hasReserved;
     private int inFlight;
     private int missingReads;
     private final Map<Key, Long> versions = new HashMap<>();
     private Optional<Key> changed = Optional.empty();
 
-    /** @param then called once */
+    /** @param then called once. Without a stale key, it must not call the router if the transaction insists */
     Recheck(Router router, Budget budget, TransactionPlan plan, List<Key> keys, Consumer<Finding> then) {
         this.router = router;
         this.plan = plan;
@@ -75,12 +80,34 @@ final class Recheck implements ResultHandler {
         for (int i = 0; i < keys.size(); i++) {
             if (insists && tryToAsk(keys.get(i), true, i)) {
                 Marks.reached("a transaction insists on its turn");
+                reserving.set(keys.get(i).partition());
             }
             missingReads += tryToAsk(keys.get(i), false, i) ? 1 : 0;
         }
-        if (missingReads == 0) {
+        endIfDue();
+    }
+
+    /**
+     * A reservation ends when the router repeats the stopped read, so the PREPARE must follow directly. Suppose the
+     * transaction waited for the result of that read: the rival would always take the key first.
+     */
+    private void endIfDue() {
+        if (changed.isEmpty() && reserving.isEmpty() && (hasReserved || missingReads == 0)) {
             stopWaiting();
         }
+    }
+
+    @Override
+    public void onStopped(boolean write, long slot) {
+        if (write) {
+            hasReserved = true;
+            onReachedLog(slot);
+        }
+    }
+
+    private void onReachedLog(long slot) {
+        reserving.clear(keys.get((int) slot).partition());
+        endIfDue();
     }
 
     private boolean tryToAsk(Key key, boolean throughLog, int slot) {
@@ -100,7 +127,9 @@ final class Recheck implements ResultHandler {
 
     @Override
     public void onResult(boolean write, long slot, byte[] results, int offset, int end) {
-        if (!write && then != null) {
+        if (write) {
+            onReachedLog(slot);
+        } else if (then != null) {
             ResultReader found = ResultReader.first(results, offset, end);
             boolean isMiss = found.code() == Result.MISS;
             if (slot == NAME) {
@@ -118,8 +147,8 @@ final class Recheck implements ResultHandler {
         if (key.neededCas() != 0 && key.neededCas() != cas) {
             changed = Optional.of(key);
             refuseUnlessRepeated();
-        } else if (missingReads == 0) {
-            stopWaiting();
+        } else {
+            endIfDue();
         }
     }
 
@@ -137,9 +166,7 @@ final class Recheck implements ResultHandler {
 
     @Override
     public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
-        if (!write) {
-            stopWaiting();
-        }
+        stopWaiting();
         onAnswered();
     }
 
@@ -159,7 +186,7 @@ final class Recheck implements ResultHandler {
         then = null;
         plan = null;
         if (once != null) {
-            once.accept(new Finding(stale, versions, versions.size() == keys.size()));
+            once.accept(new Finding(stale, versions, !hasReserved && versions.size() == keys.size()));
         }
     }
 }

@@ -24,9 +24,6 @@ final class Rivalry {
     /** Within this time, a gateway with several clients of the key ends its streak by itself. */
     private static final long TURN_MIN_NANOS = 3 * KeyQueues.STREAK_NANOS;
 
-    /** After this time, a replica answers a waiting command even if its key is still locked; see {@code LockWaiters}. */
-    private static final long REPLICA_WAITS_NANOS = 60 * Clock.NANOS_PER_MILLI;
-
     // Shares of the timeout
     private static final double RECHECK_MAX = 0.1;
     private static final double TURN_MAX = 0.2;
@@ -34,13 +31,16 @@ final class Rivalry {
     private static final double OLDEST = 0.8;
     private static final double ROUND_MAX = 0.02;
 
-    /** Rivals learn at the same moment that a key is free. The oldest rival tries this much earlier than a new rival. */
-    private static final double HEAD_START_ROUNDS = 0.3;
+    /** Within this time, the router repeats a command that a partition has stopped. */
+    private static final long FOLLOW_NANOS = 100_000;
+    /** Insisting rivals learn at the same moment that a key is free. The oldest tries this much before the youngest. */
+    private static final double INSISTING_ROUNDS = 0.1;
+    /** A transaction that does not insist pauses for at least this long, so that it comes after those that do. */
+    private static final double YIELDING_ROUNDS = 0.25;
 
-    // The random part of a pause
-    private static final double INSISTING_ROUNDS = 0.03;
-    private static final double AWAITED_ROUNDS = 0.1;
-    private static final double FIRST_BACKOFF_ROUNDS = 0.125;
+    // The random part of the first pause
+    private static final double BACKOFF_ROUNDS = 0.125;
+    private static final long BACKOFF_MIN_NANOS = 2 * Clock.NANOS_PER_MILLI;
     private static final int DOUBLINGS_MAX = 5;
 
     private final long beganNanos;
@@ -56,6 +56,8 @@ final class Rivalry {
     private boolean hasSeenRival;
     /** How many more rechecks have found all keys free than have not. */
     private int freeLead;
+    /** Whether the last recheck has found all keys free. */
+    private boolean wereFree;
 
     Rivalry(long beganNanos, long timeoutNanos) {
         this.beganNanos = beganNanos;
@@ -87,25 +89,40 @@ final class Rivalry {
         return nowNanos - beganNanos >= OLD * timeoutNanos;
     }
 
-    /**
-     * Returns how long the transaction waits for a {@link Recheck}. A reservation ends when the router repeats the read, so
-     * the PREPARE must follow directly. Suppose a round takes 240 ms, and the transaction waited for the result of the
-     * repeated read: the rival would always take the key first.
-     */
+    /** Returns how long the transaction waits for a {@link Recheck}. */
     long recheckMaxNanos() {
-        return insists ? roundNanos + REPLICA_WAITS_NANOS : (long) (RECHECK_MAX * timeoutNanos);
+        return (insists ? roundNanos : 0) + (long) (RECHECK_MAX * timeoutNanos);
+    }
+
+    /**
+     * Returns how long the transaction waits before it insists. Only a locked key can be reserved. Suppose a rival leaves
+     * the key free in every third round: without a random shift, each try might hit that round.
+     */
+    long shiftNanos(RandomGenerator random) {
+        return wereFree ? (long) (random.nextDouble() * limitedRoundNanos()) : 0;
     }
 
     /** @param isAwaited whether other transactions of this gateway wait for this transaction */
     long pauseNanos(long nowNanos, boolean isAwaited, RandomGenerator random) {
-        double youth = Math.max(0, 1 - (nowNanos - beganNanos) / (OLDEST * timeoutNanos));
-        double backoff = isAwaited ? AWAITED_ROUNDS : FIRST_BACKOFF_ROUNDS * (1 << Math.min(losses - 1, DOUBLINGS_MAX));
-        double rounds = HEAD_START_ROUNDS * youth + random.nextDouble() * (insists ? INSISTING_ROUNDS : backoff);
-        return Clock.NANOS_PER_MILLI + (long) (rounds * Math.min(roundNanos, ROUND_MAX * timeoutNanos));
+        double round = limitedRoundNanos();
+        long ageNanos = nowNanos - beganNanos;
+        if (insists) {
+            double youth = Math.max(0, 1 - ageNanos / (OLDEST * timeoutNanos));
+            return FOLLOW_NANOS + (long) (INSISTING_ROUNDS * youth * round);
+        }
+        int doublings = Math.min(losses - 1, isAwaited ? 0 : DOUBLINGS_MAX);
+        boolean isOverdue = isAwaited && ageNanos > TURN_MIN_NANOS;
+        double backoff = Math.max(BACKOFF_ROUNDS * round, isOverdue ? 0 : BACKOFF_MIN_NANOS) * (1 << doublings);
+        return (long) (Math.max(Clock.NANOS_PER_MILLI, YIELDING_ROUNDS * round) + random.nextDouble() * backoff);
+    }
+
+    private double limitedRoundNanos() {
+        return Math.min(roundNanos, ROUND_MAX * timeoutNanos);
     }
 
     void onFound(Recheck.Finding finding) {
-        freeLead += finding.wereFree() ? 1 : -1;
+        wereFree = finding.wereFree();
+        freeLead += wereFree ? 1 : -1;
         finding.versions().forEach((key, cas) -> {
             Long before = versions.put(key, cas);
             hasSeenRival |= before != null && !before.equals(cas);
