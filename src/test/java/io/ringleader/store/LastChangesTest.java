@@ -1,48 +1,56 @@
 package io.ringleader.store;
 
+import static io.ringleader.store.Participant.part;
+import static io.ringleader.store.Participant.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.command.TransactionId;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import io.ringleader.store.command.Op;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the index that a read reports for the last change of a key by a transaction. If this index were too low, a get
+ * of several keys could show a part of a transaction. In the simulator, {@code WholeTransactions} checks such gets.
+ */
 class LastChangesTest {
-    private static final TransactionId WRITER = new TransactionId(1, 1, 1);
+    private final Participant here = new Participant();
 
-    /** All these hashes share a bucket, and the last two hashes also share a tag. */
-    private static final List<Long> HASHES = List.of(0L, 1L << 24, 2L << 24, (2L << 24) + (1L << 40));
-
-    @Property(tries = 200)
-    void theIndexOfAKeyIsNeverTooLowNorInTheFuture(@ForAll long seed) {
-        Random random = new Random(seed);
-        long first = random.nextLong(1L << random.nextInt(60));
-        LastChanges changes = new LastChanges(first);
-        Map<Long, Long> exact = new HashMap<>();
-        long index = first + 1;
-        for (int i = 0; i < 50; i++) {
-            index += random.nextInt(1 << random.nextInt(12));
-            long changed = HASHES.get(random.nextInt(HASHES.size()));
-            changes.enter(index);
-            changes.changed(changed, WRITER);
-            exact.put(changed, index);
-            for (long hash : HASHES) {
-                assertThat(changes.of(hash)).isBetween(exact.getOrDefault(hash, first), index);
-            }
-        }
+    private long lastChangeOf(String key) {
+        assertThat(here.read(key)).doesNotContain("WAITS");
+        return here.lastServed.changes()[0];
     }
 
     @Test
-    void theChangesOfOneKeyDoNotConcernTheOtherKeysOfItsBucket() {
-        LastChanges changes = new LastChanges(10);
-        for (long index = 11; index < 100; index++) {
-            changes.enter(index);
-            changes.changed(HASHES.get(1), WRITER);
-        }
-        assertThat(changes.of(HASHES.get(2))).isEqualTo(10);
+    void aKeyChangesInTheEntryThatCommits() {
+        here.plain(Command.set("removed", "v"));
+        here.prepare(1, set("stored", "v"), part("removed").remove());
+        here.tell(Op.COMMIT, 1);
+        here.alone(2, set("alone", "v"));
+
+        assertThat(lastChangeOf("stored")).isEqualTo(3);
+        assertThat(lastChangeOf("removed")).isEqualTo(3);
+        assertThat(lastChangeOf("alone")).isEqualTo(4);
+    }
+
+    @Test
+    void plainCommandsAndAbortedTransactionsDoNotCount() {
+        here.alone(1, set("k", "v"));
+        here.plain(Command.append("k", "w"));
+        here.prepare(2, set("k", "x"));
+        here.tell(Op.ABORT, 2);
+
+        assertThat(lastChangeOf("k")).isEqualTo(1);
+    }
+
+    /** A snapshot does not say when its keys were changed. So any of them may have changed in its last entry. */
+    @Test
+    void aRestoredReplicaReportsTheIndexOfItsSnapshot() {
+        here.alone(1, set("k", "v"));
+        here.plain();
+
+        here.restored();
+
+        assertThat(lastChangeOf("k")).isEqualTo(2);
+        here.alone(2, set("other", "v"));
+        assertThat(lastChangeOf("k")).isEqualTo(2);
     }
 }
