@@ -237,6 +237,20 @@ final class Batch {
 
     // ---- attempts
 
+    void useChannel(int free) {
+        channel = free;
+    }
+
+    void markDeferred(boolean hasLargeValues) {
+        isDeferred = true;
+        returnsLargeValues = hasLargeValues;
+    }
+
+    void markRetry(int stoppedChannel) {
+        isRetry = true;
+        channel = stoppedChannel;
+    }
+
     void keepIncarnation(long old) {
         keptIncarnation = keptIncarnation == 0 ? old : keptIncarnation;
     }

@@ -147,8 +147,7 @@ final class DeferredCommands {
             Retry retry = retries.remove(0);
             Batch batch = retry(retry.key, clock.monotonicNanos(), settings);
             if (batch != null) {
-                batch.channel = retry.channel;
-                batch.isRetry = true;
+                batch.markRetry(retry.channel);
                 return batch;
             } else if (retry.wasStuck) {
                 letOthersPass(retry.key);
@@ -309,9 +308,8 @@ final class DeferredCommands {
                 return null;
             }
             Batch batch = Batch.of(queue, chosen, settings);
-            batch.isDeferred = true;
-            batch.returnsLargeValues = valueBytes >= settings.joiningMaxBytes();
-            batch.channel = queue.freeChannel();
+            batch.markDeferred(valueBytes >= settings.joiningMaxBytes());
+            batch.useChannel(queue.freeChannel());
             return batch;
         }
     }

@@ -193,7 +193,7 @@ final class PartitionQueue {
         if ((next == gathering && !isGathering()) || !mayJoin(next, joiningMaxBytes)) {
             return null;
         }
-        next.channel = freeChannel();
+        next.useChannel(freeChannel());
         return next == gathering ? seal() : sealed.poll();
     }
 

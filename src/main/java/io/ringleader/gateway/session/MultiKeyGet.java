@@ -119,6 +119,10 @@ final class MultiKeyGet {
         return ++tries;
     }
 
+    void onPaused(int millis) {
+        pausedMillis = millis;
+    }
+
     /** Whether all keys must be sent together, because the get is not accepted yet. */
     boolean isSentWhole() {
         return !isAccepted;

@@ -159,7 +159,7 @@ final class RepeatedReads {
         long leastMillis = Math.max(PAUSE_MILLIS, get.shortestTryNanos / Clock.NANOS_PER_MILLI);
         int millis = (int) Math.min(PAUSE_MAX_MILLIS, Math.max(leastMillis, 2 * get.pausedMillis));
         if (services.transactions().holds.pause(partitions, millis)) {
-            get.pausedMillis = millis;
+            get.onPaused(millis);
         }
         isPausing = true;
         services.loop().schedule(HEAD_START_NANOS, () -> {
