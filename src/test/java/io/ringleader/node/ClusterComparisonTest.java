@@ -60,7 +60,7 @@ class ClusterComparisonTest {
         cluster.awaitEqualReplicas();
     }
 
-    @Tag("long")
+    @Tag("slow")
     @Test
     void aFollowerWithWrongMemoryIsReplaced() {
         OneThreadCluster cluster = OneThreadCluster.running(1);

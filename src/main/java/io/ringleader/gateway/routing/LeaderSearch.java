@@ -101,7 +101,7 @@ public final class LeaderSearch {
 
     boolean isResultOverdue(Batch batch, long nowNanos) {
         long maxNanos = batch.isInZone()
-                ? roundTrips.followerWaitNanos(leaders[batch.partition()])
+                ? roundTrips.followerWaitNanos(leaders[batch.partition()], batch.isDeferred)
                 : settings.attemptNanos(batch.bytes.length);
         return batch.awaitsResult() && batch.attemptAgeNanos(nowNanos) >= maxNanos;
     }

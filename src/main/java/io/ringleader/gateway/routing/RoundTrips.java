@@ -15,6 +15,8 @@ final class RoundTrips {
     private static final int ROUND_TRIPS_OF_FOLLOWER = 2;
     /** Time for a short garbage collection or a large value. */
     private static final long MARGIN_NANOS = 20 * Clock.NANOS_PER_MILLI;
+    /** A healthy replica keeps the read of a locked key for up to this time. */
+    private static final long LOCK_NANOS = 60 * Clock.NANOS_PER_MILLI;
     /** Each round trip moves the average by an eighth of their difference, as in TCP (RFC 6298). */
     private static final int SMOOTHING = 8;
 
@@ -35,8 +37,8 @@ final class RoundTrips {
     }
 
     /** Returns how long a read waits for a follower of this leader; the longest wait if the leader has served nothing yet. */
-    long followerWaitNanos(int leader) {
+    long followerWaitNanos(int leader, boolean mayMeetLock) {
         long roundTripNanos = averageNanos.getOrDefault(leader, waitMaxNanos);
-        return Math.min(waitMaxNanos, ROUND_TRIPS_OF_FOLLOWER * roundTripNanos + MARGIN_NANOS);
+        return Math.min(waitMaxNanos, ROUND_TRIPS_OF_FOLLOWER * roundTripNanos + MARGIN_NANOS + (mayMeetLock ? LOCK_NANOS : 0));
     }
 }

@@ -113,6 +113,15 @@ class RouterZoneTest extends RouterHarness {
         assertThat(serve(sendGet(other))).isEqualTo(LEADER);
     }
 
+    @Test
+    void aReplicaInTheZoneMayKeepTheReadOfALockedKey() {
+        side.answer(sendSet(), Result.STORED);
+        side.respond(BatchResult.ok(sendGet(key).request().id(), 0, new byte[0]));
+        assertThat(side.next().request().isInZone()).isTrue();
+        side.world.runMillis(60);
+        assertThat(side.asked).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({"0, 20", "15, 50", "100, " + WAIT_MILLIS})
     void theWaitInTheZoneFollowsTheRoundTripsToTheLeader(long roundTripMillis, long waitMillis) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Readers of the page of {@code make play} may type any command. No command may break the real Raft. */
-@Tag("long")
+@Tag("slow")
 class RandomCommandsTest {
     private static final int SEEDS = 150;
     private static final int LINES = 120;

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /** Tests that a slow cluster keeps its leaders, and that this patience does not delay the fail-over of a fast cluster. */
-@Tag("long")
+@Tag("slow")
 class SlowClusterTest {
     private static final long SEED = 1;
     private static final long PAST_MILLIS = 20_000;
