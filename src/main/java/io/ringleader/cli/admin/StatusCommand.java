@@ -155,11 +155,12 @@ public final class StatusCommand extends Subcommand {
             StringWriter text = new StringWriter();
             report.print(new PrintWriter(text), only, file == null ? "FILE" : file.toString());
             if (upgrade) {
-                UpgradeAdvice advice = UpgradeAdvice.of(
-                        report.facts(Optional.empty()),
-                        Version.number(),
-                        Version.commit(),
-                        UpgradeMemory.obstacles(ConfigFile.load(file), nodes));
+                UpgradeAdvice advice = UpgradeAdvice.againstDowngrade(nodes)
+                        .orElse(UpgradeAdvice.of(
+                                report.facts(Optional.empty()),
+                                Version.number(),
+                                Version.commit(),
+                                UpgradeMemory.obstacles(ConfigFile.load(file), nodes)));
                 text.write("\n" + String.join("\n", advice.lines()) + "\n");
                 isWell = advice.mayGoOn();
             }

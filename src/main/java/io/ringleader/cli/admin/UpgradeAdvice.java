@@ -1,8 +1,11 @@
 package io.ringleader.cli.admin;
 
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.net.peer.ClusterVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The advice of {@code ringleader status --upgrade}: whether the next node may be upgraded now.
@@ -10,12 +13,27 @@ import java.util.List;
  * @param mayGoOn whether the operator may stop the next node, or all nodes are upgraded
  * @param lines the explanation for the operator
  */
-record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
+public record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
     /** A follower may lack this many entries, because in a busy cluster some entries are always on their way. */
     private static final long LAG_MAX_ENTRIES = 1_000;
     /** Compares the lengths first, so that 0.10.0 follows 0.9.0. */
     private static final Comparator<String> OLDEST_FIRST =
             Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
+
+    /**
+     * Returns a refusal if the cluster uses formats that this program cannot read. The releases of the nodes do not
+     * matter: halfway through an upgrade, the new nodes still use the old formats, so the operator may go back.
+     */
+    public static Optional<UpgradeAdvice> againstDowngrade(List<NodeReport> nodes) {
+        return nodes.stream()
+                .filter(node -> node.setting("cluster_version") > ClusterVersion.NEWEST)
+                .findFirst()
+                .map(node -> new UpgradeAdvice(
+                        false,
+                        List.of(
+                                "You cannot downgrade to this release, because the data has newer formats.",
+                                "Keep release " + node.version() + ", or restore a backup into a new cluster.")));
+    }
 
     /**
      * @param version the release to which the operator upgrades
@@ -53,7 +71,8 @@ record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
         return new UpgradeAdvice(true, lines);
     }
 
-    private static List<String> obstacles(ClusterFacts cluster, String release) {
+    /** Returns why no node may stop now; empty if all nodes are up and all replicas are in step. */
+    public static List<String> obstacles(ClusterFacts cluster, String release) {
         List<String> obstacles = new ArrayList<>();
         for (ClusterFacts.Node node : cluster.nodes()) {
             if (!node.up()) {

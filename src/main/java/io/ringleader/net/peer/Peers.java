@@ -257,6 +257,11 @@ public final class Peers {
         return peer != null && peer.outgoing != null && peer.outgoing.isEstablished();
     }
 
+    /** Returns whether the node has accepted the connection of this node, but has not dialled back. */
+    public boolean isOneWay(int node) {
+        return isConnected(node) && peers.get(node).incoming == null;
+    }
+
     /**
      * Returns the version of the peer protocol on the connection that {@link #send} uses; 0 if there is no connection.
      * Suppose a node of the previous release gets a message that is new in this release. It does not know the message

@@ -29,6 +29,8 @@ final class LeaderlessAdvice {
     private enum Cause {
         NO_MAJORITY(". Start the nodes that are down. If no majority can return with its data,"
                 + " run \"ringleader recover --config FILE\""),
+        ONE_WAY(", because other nodes accept the connections of this node, but do not connect back. If this node has a"
+                + " new address, wait until DNS has it. Otherwise check its peer address and the firewalls"),
         DISKS(", although a majority is connected. Check the disks of the nodes: they are slow, full or hang"),
         LATE_ANSWERS(", although a majority is connected. The other nodes answer late. Check the network and the"
                 + " processor time of the nodes, or raise the election timeouts"),
@@ -45,6 +47,7 @@ final class LeaderlessAdvice {
 
     private final Groups groups;
     private final HealthReports health;
+    private final OtherNodes others;
     private final Pauses pauses;
     private final long heardNanos;
     /** When each replica has last taken part in a preliminary vote. Older times are removed at each check. */
@@ -55,9 +58,10 @@ final class LeaderlessAdvice {
     private final Map<Cause, Long> nextAdviceNanos = new EnumMap<>(Cause.class);
     private long nextCheckNanos = Long.MIN_VALUE;
 
-    LeaderlessAdvice(Groups groups, HealthReports health, Pauses pauses, RaftTimes times) {
+    LeaderlessAdvice(Groups groups, HealthReports health, OtherNodes others, Pauses pauses, RaftTimes times) {
         this.groups = groups;
         this.health = health;
+        this.others = others;
         this.pauses = pauses;
         heardNanos = HEARD_TIMEOUTS * times.electionTimeoutMinNanos();
     }
@@ -103,7 +107,11 @@ final class LeaderlessAdvice {
 
     private Cause causeIn(PartitionGroup group, long nowNanos) {
         if (group.raft.configuration().equals(Configuration.NONE)) {
-            return Cause.NO_MAJORITY; // this replica has no data, and knows no voters
+            // This replica has no data, and knows no voters.
+            List<Integer> nodes = groups.assigned(group.partition);
+            boolean mayHaveLeader = nodes.stream().anyMatch(others::isOneWay)
+                    && 2 * nodes.stream().filter(others::isConnected).count() > nodes.size();
+            return mayHaveLeader ? Cause.ONE_WAY : Cause.NO_MAJORITY;
         }
         if (!group.raft.isVoter() && !group.isReverted()) {
             // A learner gets no requests for votes, so it cannot tell whether the connected voters have their data.
@@ -121,6 +129,12 @@ final class LeaderlessAdvice {
         if (group.raft.configuration().isMajority(takesPart.and(hasBadDisk.negate()))) {
             return Cause.LATE_ANSWERS;
         }
-        return group.raft.configuration().isMajority(takesPart.or(hasBadDisk)) ? Cause.DISKS : Cause.NO_MAJORITY;
+        LongPredicate hasData = takesPart.or(hasBadDisk);
+        if (group.raft.configuration().isMajority(hasData)) {
+            return Cause.DISKS;
+        }
+        // Suppose this node has a new address, and DNS still has the old address: healthy voters cannot answer.
+        LongPredicate cannotAnswer = voter -> others.isOneWay(Servers.nodeOf(voter));
+        return group.raft.configuration().isMajority(hasData.or(cannotAnswer)) ? Cause.ONE_WAY : Cause.NO_MAJORITY;
     }
 }

@@ -31,6 +31,7 @@ record SettingsStatistics(
         long memoryBytes,
         NodeConfig self,
         long clusterId,
+        int clusterVersion,
         long processId,
         SettingsInForce inForce,
         boolean login,
@@ -71,6 +72,7 @@ record SettingsStatistics(
     private void cluster(Map<String, Object> values) {
         values.put("cluster_name", config.name());
         values.put("cluster_id", Long.toHexString(clusterId));
+        values.put("cluster_version", clusterVersion);
         values.put("node_id", self.id());
         values.put("process_id", Long.toHexString(processId));
         values.put("partitions", config.partitions());

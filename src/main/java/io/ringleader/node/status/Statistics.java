@@ -194,6 +194,7 @@ public final class Statistics implements NodeQueries {
                 parts.raft().shares().limitBytes(),
                 parts.self(),
                 parts.entry().clusterId(),
+                parts.entry().version().get(),
                 parts.processId(),
                 parts.settings().get(),
                 services.credentials().isPresent(),

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.cli.admin.ClusterFacts.Follower;
 import io.ringleader.cli.admin.ClusterFacts.Node;
 import io.ringleader.cli.admin.ClusterFacts.Partition;
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.net.peer.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +37,26 @@ class UpgradeAdviceTest {
                 List.of());
         assertThat(advice.mayGoOn()).isEqualTo(mayGoOn);
         return String.join("\n", advice.lines());
+    }
+
+    private static NodeReport laterRelease(int clusterVersion) {
+        Map<String, String> settings = Map.of("release", "7.0.0", "cluster_version", Integer.toString(clusterVersion));
+        return new NodeReport(1, "node-1", Optional.empty(), settings, Map.of(), Map.of(), Optional.empty());
+    }
+
+    @Test
+    void aDowngradeIsRefusedAsSoonAsOneNodeUsesNewerFormats() {
+        UpgradeAdvice advice = UpgradeAdvice.againstDowngrade(
+                        List.of(laterRelease(ClusterVersion.NEWEST), laterRelease(ClusterVersion.NEWEST + 1)))
+                .orElseThrow();
+        assertThat(advice.mayGoOn()).isFalse();
+        assertThat(advice.lines()).last().asString().startsWith("Keep release 7.0.0");
+    }
+
+    @Test
+    void halfAnUpgradeMayBeUndone() {
+        assertThat(UpgradeAdvice.againstDowngrade(List.of(laterRelease(ClusterVersion.NEWEST))))
+                .isEmpty();
     }
 
     @Test

@@ -204,6 +204,22 @@ class SlowNodeTest extends RaftHostHarness {
     }
 
     @Test
+    void aNodeWhosePeersDoNotDialBackNamesDns() {
+        oneWay = List.of(2, 3);
+        onLoop(() -> host.lifecycle().createLearner(preferring1(1)));
+        world.runMillis(12_000);
+        assertThat(advice.warnings()).singleElement().asString().contains("DNS").doesNotContain(RECOVER);
+    }
+
+    @Test
+    void aMinorityThatDoesNotDialBackDoesNotHideALostMajority() {
+        oneWay = List.of(2);
+        onLoop(() -> host.setReverted(group, true));
+        world.runMillis(12_000);
+        assertThat(advice.warnings()).singleElement().asString().contains(RECOVER);
+    }
+
+    @Test
     void aNodeWhosePeerHasLostItsDataAdvisesToRecover() {
         repeatForSeconds(12, () -> deliver(new Message.PreVoteReply(2 + FURTHER_SERVER, 1, 0, false)));
         assertThat(advice.warnings()).singleElement().asString().contains(RECOVER);
