@@ -129,8 +129,7 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
       <version>${gson.version}</version>
-      <!-- the lab talks to a browser -->
-      <scope>provided</scope>
+      <!-- the controller talks to Kubernetes, and the lab to a browser -->
     </dependency>
     <dependency>
       <groupId>org.teavm</groupId>

@@ -1,36 +1,6 @@
 # A cluster of three nodes: kubectl apply -f ringleader.yaml
 # Before that: push the image, and put a long random peer_secret into the configuration.
-#
-# From three nodes to five:
-#   1. In this file, add a [[node]] with id 4 and one with id 5, write "[ring]" and "version = 2" (each change needs a higher version), and
-#      change "replicas: 3" of the StatefulSet to 5. kubectl apply -f ringleader.yaml
-#   2. When the new pods run: kubectl exec ringleader-4 -- ringleader apply --wait /etc/ringleader/cluster.toml
-#      The names of the new pods may be unknown for 30 s. If the command refuses for this reason, it has changed nothing: repeat it.
-#
-# From five nodes to three, in the other order, because the data has to leave the pods before they end:
-#   1. Copy the configuration below (cluster.toml) to a file of its own, three.toml. In it, remove the nodes 5 and 4, and raise the version.
-#      Leave ringleader.yaml as it is: if a pod restarts now, it still has to find its own node in the configuration.
-#   2. kubectl exec -i ringleader-0 -- ringleader apply --wait /dev/stdin <three.toml
-#   3. Change the configuration below in the same way, and "replicas: 5" to 3. kubectl apply -f ringleader.yaml
-#   4. kubectl delete pvc data-ringleader-3 data-ringleader-4
-#
-# A rollout waits only for the pods that it has replaced, so it may stop a second node while another node is down. Before
-# "kubectl rollout restart", or any change of the pods, this command must exit with 0 and say that all replicas are in step:
-#   kubectl exec ringleader-0 -- ringleader status --config /etc/ringleader/cluster.toml
-# To be safe even if a node fails during the rollout, change the updateStrategy below to "{ type: OnDelete }". Then delete one pod
-# after the other, and repeat the command before each pod. If the StatefulSet was created without an updateStrategy, first run:
-#   kubectl patch statefulset ringleader -p '{"spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": null}}}'
-#
-# Before you apply a new image, ask the program in the NEW image, because only it knows how much heap it needs. Go on only if it exits
-# with 0.
-#   kubectl exec ringleader-0 -- cat /etc/ringleader/cluster.toml | kubectl run upgrade -i --rm --restart=Never --image=NEW \
-#     --override-type=strategic --overrides='{"spec": {"containers": [{"name": "upgrade", "securityContext": {"runAsNonRoot": true,
-#       "allowPrivilegeEscalation": false, "capabilities": {"drop": ["ALL"]}, "seccompProfile": {"type": "RuntimeDefault"}}}]}}' \
-#     -- sh -c 'cat >/tmp/cluster.toml && ringleader status --upgrade --config /tmp/cluster.toml'
-#
-# A container that ends again and again with exit code 3 has a broken disk, a bug, or too little memory. The end of its log says which.
-# Only if the disk is broken, replace the disk:
-#   kubectl delete pvc data-ringleader-N --wait=false; kubectl delete pod ringleader-N
+# Prefer the chart in deploy/helm. docs/kubernetes.md names three faults of this manifest, and has the steps for each change.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -116,7 +86,7 @@ metadata:
   labels: { app: ringleader }
 spec:
   serviceName: ringleader
-  replicas: 3 # as many as there are in the configuration. To change it, see above
+  replicas: 3 # as many as there are in the configuration. To change it, see docs/kubernetes.md
   updateStrategy: { type: RollingUpdate } # without this line, Kubernetes adds fields that OnDelete does not allow
   podManagementPolicy: Parallel # a new cluster begins to serve when all nodes are there
   selector:

@@ -21,8 +21,8 @@ sed -i -z -E 's#\[([^][]*)\]\((\.\./)?(src/|jepsen/|deploy/|CONTRIBUTING)[^)]*\)
 cp src/main/resources/META-INF/licenses/libraries.txt "$root/LICENSE-libraries"
 cp -r deploy/prometheus deploy/grafana "$root/share/"
 # java.management and jdk.management: memory and collections; java.naming and java.xml: logback; jdk.httpserver: the HTTP port;
-# jdk.unsupported: queues without locks, and signals
-jlink --add-modules java.management,jdk.management,java.naming,java.xml,jdk.httpserver,jdk.unsupported \
+# jdk.unsupported: queues without locks, and signals; java.net.http and jdk.crypto.ec: the controller reaches Kubernetes over TLS
+jlink --add-modules java.management,jdk.management,java.naming,java.xml,jdk.httpserver,jdk.unsupported,java.net.http,jdk.crypto.ec \
     --strip-debug --no-header-files --no-man-pages --compress=2 --output "$root/runtime"
 chmod -R u+w "$root/runtime"
 if command -v strip >/dev/null; then

@@ -143,6 +143,7 @@ class ArchitectureTest {
         arrows.put("cli.recover", and(belowCli, "recovery", "raft", "cli.common", "cli.client"));
         arrows.put("cli.importer", and(belowCli, "cli.common", "cli.client"));
         arrows.put("cli.local", and(belowCli, "cli.common", "cli.client", "cli.admin", "cli.serve"));
+        arrows.put("cli.kubernetes", and(belowCli, "cli.common", "cli.client", "cli.admin", "cli.serve"));
         arrows.put("cli", and(belowCli, "recovery", "raft"));
         arrows.put("embedded", List.of("loop", "config", "node", "cli.serve"));
         List<String> product = List.copyOf(arrows.keySet());
@@ -197,6 +198,7 @@ class ArchitectureTest {
             "net", List.of("javax.crypto.."),
             "config", List.of("org.tomlj..", "javax.crypto.."),
             "cli", List.of("picocli.."),
+            "cli.kubernetes", List.of("com.google.gson..", "javax.net.ssl.."),
             "http", List.of("io.prometheus..", "com.sun.net.httpserver.."),
             "lab", List.of("picocli..", "org.tomlj..", "org.HdrHistogram..", "javax..", "com.sun..", "org.teavm.."),
             "lab.browser", List.of("com.google.gson.."),

@@ -79,7 +79,7 @@ public record Moves(int partitions, List<Integer> unsettled, int learners, long 
     }
 
     /** Returns the size of each partition. If its replicas report different sizes, the largest size counts. */
-    static long[] partitionBytes(int partitions, List<NodeReport> reports) {
+    public static long[] partitionBytes(int partitions, List<NodeReport> reports) {
         long[] bytes = new long[partitions];
         for (NodeReport node : reports) {
             for (int partition = 0; partition < partitions; partition++) {

@@ -29,7 +29,7 @@ public record RingChange(
         return of(before, after, client.reports(before, after));
     }
 
-    static RingChange of(RingRecord before, RingRecord after, List<NodeReport> reports) {
+    public static RingChange of(RingRecord before, RingRecord after, List<NodeReport> reports) {
         List<String> problems = new ArrayList<>();
         if (after.partitions() != before.partitions()) {
             problems.add("cluster.partitions is " + after.partitions() + ", and the cluster has " + before.partitions()

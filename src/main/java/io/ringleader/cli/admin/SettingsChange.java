@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Compares the settings of the cluster with files: for {@code plan}, {@code apply} and {@code status}. */
-record SettingsChange(List<NodeReport> nodes) {
+public record SettingsChange(List<NodeReport> nodes) {
     /**
      * Returns the order that puts the settings of the file into force; empty if a node is too old for it. Even an order that changes
      * nothing overrules the files of the running nodes.
      */
-    Optional<SettingsOrder> orderFor(Settings file) {
+    public Optional<SettingsOrder> orderFor(Settings file) {
         return NodeReport.settingsOf(nodes).map(now -> new SettingsOrder(now.version(), FileSettings.wantedBy(file)));
     }
 
@@ -35,7 +35,7 @@ record SettingsChange(List<NodeReport> nodes) {
                 .toList();
     }
 
-    boolean changesValues(Settings file) {
+    public boolean changesValues(Settings file) {
         return !differencesTo(file).isEmpty();
     }
 
@@ -49,7 +49,7 @@ record SettingsChange(List<NodeReport> nodes) {
     }
 
     /** Returns a line for each setting that the file changes. */
-    List<String> describe(Settings file) {
+    public List<String> describe(Settings file) {
         if (NodeReport.settingsOf(nodes).isPresent()) {
             return differencesTo(file).stream()
                     .map(each -> each.setting() + " changes from " + each.from() + " to " + each.to() + ".")
@@ -65,14 +65,14 @@ record SettingsChange(List<NodeReport> nodes) {
     }
 
     /** Returns whether all nodes that are up follow the file. */
-    boolean hasArrived(Settings file) {
+    public boolean hasArrived(Settings file) {
         return nodes.stream()
                 .flatMap(node -> node.shared().stream())
                 .allMatch(settings ->
                         settings.differencesTo(FileSettings.wantedBy(file)).isEmpty());
     }
 
-    boolean isInTransition() {
+    public boolean isInTransition() {
         return nodes.stream()
                 .flatMap(node -> node.shared().stream())
                 .anyMatch(each -> each.transition().isPresent());

@@ -55,7 +55,7 @@ public final class ProxyCommand extends Subcommand {
             names = "--zone",
             paramLabel = "NAME",
             description =
-                    "Read at the replicas in this zone, instead of the leaders. Nodes before release 0.9.0 may refuse this.")
+                    "Read at the replicas in this zone, instead of the leaders. An empty name means no zone. Nodes before release 0.9.0 may refuse this.")
     private Optional<String> zone = Optional.empty();
 
     @Option(
@@ -134,7 +134,7 @@ public final class ProxyCommand extends Subcommand {
                 onlyServers,
                 // The unit of systemd passes an empty name if its variable is not set.
                 cluster.filter(text -> !text.isEmpty()).map(text -> parse("--cluster", text, OptionValues::name)),
-                zone.map(text -> parse("--zone", text, OptionValues::name)),
+                zone.filter(text -> !text.isEmpty()).map(text -> parse("--zone", text, OptionValues::name)),
                 own,
                 http.map(text -> parse("--http", text, HostPort::of)));
     }

@@ -82,6 +82,11 @@ class ProxyCommandTest {
     }
 
     @Test
+    void anEmptyZoneMeansNoZone() {
+        assertThat(checked("--servers=a", "--zone=").zone()).isEmpty();
+    }
+
+    @Test
     void tooFewDescriptorsAreRefusedWithTheRemedy() {
         assertThatThrownBy(() -> ProxyProcess.maxConnections(1 << 30, Descriptors.of(50, 0, 0)))
                 .hasMessageContaining("ulimit -n");

@@ -1,0 +1,195 @@
+#!/usr/bin/env bash
+# Changes a cluster of the chart, with logins, in a "restricted" namespace, while an application in another namespace counts.
+# run.sh starts this script. Each argument names a case; without arguments, all cases run. The first wrong case ends the test.
+# With TOOL=kubectl, each change is "helm template | kubectl apply". With KILL=1, the controller is killed every 2 to 20 s.
+# shellcheck disable=SC2317,SC2329 # the cases are called by their names
+set -u
+chart=$PWD/deploy/helm here=$PWD/src/lab/kubernetes
+nodes=app.kubernetes.io/component=node,app.kubernetes.io/instance=cache
+file=/etc/ringleader/cluster.toml
+cd "${RIG:?Start this script through run.sh.}" || exit
+
+within() { # SECONDS COMMAND...
+    local end=$((SECONDS + $1))
+    until "${@:2}"; do
+        ((SECONDS < end)) || { echo "This did not succeed in time: ${*:2}" && return 1; }
+        sleep 1
+    done
+}
+in_pod() { # NAMESPACE.POD COMMAND...; "kubectl exec" would need a real kubelet
+    local enter
+    mapfile -d '' enter <"exec/$1"
+    "${enter[@]}" "${@:2}"
+}
+deliver() { # all values so far and these values, and perhaps --wait
+    local values=(cache "$chart" --namespace db --set "$(paste -sd, values)${1:+,$1}")
+    if [[ ${TOOL:-} == kubectl ]]; then
+        helm template "${values[@]}" | kubectl apply -f - || return
+        (($# == 1)) || kubectl rollout status deployment cache-controller --timeout 400s
+    else
+        helm upgrade --install "${values[@]}" "${@:2}" --timeout 400s
+    fi
+}
+settle() { deliver "" --wait; }
+change() { echo "$1" >>values && settle; }
+roll_back() { if [[ ${TOOL:-} == kubectl ]]; then change "$1"; else echo "$1" >>values && helm rollback cache --wait --timeout 400s; fi; }
+crash() { kubectl delete pod --force --grace-period 0 "$@"; }
+machines() { kubectl get pods "$@" --no-headers -o custom-columns=:spec.nodeName; }
+of_pods() { kubectl get pods -l $nodes -o "jsonpath={.items[*].$1}"; }
+identity() { of_pods metadata.uid && kubectl get secret cache -o 'jsonpath={.data}' | sha256sum; }
+has_pods() { [[ $(of_pods metadata.name | wc -w) == "$1" ]]; }
+ring() { in_pod db.cache-0 ringleader ring $file; }
+has() { has_pods "$1" && [[ $(ring | grep -c '^zone = "zone-') == "$1" ]]; }
+in_step() { in_pod db.cache-0 ringleader status --upgrade --timeout 5000 --config $file >/dev/null; }
+logged() { tail -n "+$first_line" "$LOGS/db.controller" | grep -m 1 "$1"; }
+counted() { awk -v since="$1" '$1 >= since' "$LOGS/web.shop"; }
+has_counted() { [[ $(counted "$1" | tail -n "$2" | grep -c ' ok ') == "$2" ]]; }
+no_error() { within 120 has_counted "$EPOCHSECONDS" 20 && ! counted "$began" | grep -v ' ok '; }
+is_refused() { deliver "$1" && within 120 logged "Refused: .*$2"; }
+job() { kubectl wait job "$1" --for condition=complete --timeout 120s; }
+
+case_install() {
+    kubectl create namespace db
+    kubectl create namespace web
+    kubectl label namespace db web pod-security.kubernetes.io/enforce=restricted
+    for space in db web; do kubectl -n $space create secret generic users --from-literal users=ann:apple; done
+    change image.tag=this,usersSecret=users,backup.claim=backups,networkPolicy.enabled=true
+    has 3
+    helm install cache "$chart" --namespace db --set "$(<values)" --dry-run=client >notes
+    kubectl -n web apply -f - <<END
+apiVersion: v1
+kind: Pod
+metadata: { name: shop, labels: { app: shop } }
+spec:
+      securityContext: { runAsNonRoot: true, seccompProfile: { type: RuntimeDefault } }
+      containers:
+        - name: shop
+          image: shop
+          env: [{ name: LOGIN, value: ann apple }]
+          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+$(sed '1,/^Add this/d' notes)
+END
+}
+case_every_value() { # the API server does not know the ServiceMonitor
+    helm template all "$chart" --namespace db --values "$here/every-value.yaml" --set serviceMonitor.enabled=false |
+        kubectl apply --dry-run=server --warnings-as-errors -f -
+}
+case_same() {
+    before=$(identity)
+    settle
+    sleep 10
+    [[ $(identity) == "$before" ]]
+}
+case_five() { change nodes=5 && has 5; }
+case_machine_dies() { # a machine with two nodes
+    machine=$(machines -l $nodes | sort | uniq -d | tail -n 1) before=$(ring)
+    kubectl cordon "$machine"
+    crash -l $nodes --field-selector "spec.nodeName=$machine"
+    within 60 has_counted "$EPOCHSECONDS" 128
+    kubectl uncordon "$machine"
+    kubectl wait pod -l $nodes --for condition=ready --timeout 200s
+    [[ $(ring) == "$before" ]]
+}
+case_three() { change nodes=3 && has 3 && kubectl get pvc data-cache-{3,4}; }
+case_rollback() { roll_back nodes=5 && has 5; } # with the old disks
+case_rollback_down() { roll_back nodes=3 && has 3; }
+case_second_thoughts() { deliver nodes=5 && within 200 logged 'in force, with 5 nodes' && case_three; }
+case_setting() {
+    change settings.cluster.refuse_flush_all=true,settings.limits.max_connections=2000
+    ring | grep 'refuse_flush_all = true'
+    for ip in $(of_pods status.podIP); do
+        exec 3<>"/dev/tcp/$ip/11211"
+        printf 'set login 0 0 9\r\nann apple\r\nstats settings\r\nquit\r\n' >&3
+        grep 'maxconns 2000' <&3
+    done
+}
+case_refusals() {
+    before=$(identity)
+    is_refused settings.cluster.raeds=local cluster.raeds
+    is_refused resources.limits.memory=100Mi 'Too little memory'
+    is_refused partitions=64 'has 16 partitions'
+    is_refused usersSecret= Logins
+    settle
+    [[ $(identity) == "$before" ]]
+}
+case_broken_rollout() { # no machine has room for the new pods
+    deliver resources.requests.cpu=100
+    within 200 logged 'cache-2: it does not run'
+    settle
+    logged 'cache-2, which has not started' || [[ -n ${KILL:-} ]]
+    in_step
+}
+case_change_while_down() { # more memory and the next release
+    machine=$(machines cache-0)
+    kubectl cordon "$machine"
+    crash cache-0
+    before=$(kubectl get pods cache-{1,2} -o 'jsonpath={..uid}')
+    echo resources.limits.memory=3Gi,image.tag=next >>values
+    deliver ""
+    sleep 40
+    [[ $(kubectl get pods cache-{1,2} -o 'jsonpath={..uid}{..deletionTimestamp}') == "$before" ]]
+    kubectl uncordon "$machine"
+    settle
+    [[ $(of_pods spec..limits.memory) == '3Gi 3Gi 3Gi' ]]
+    within 30 grep 'All nodes run a release with version' "$LOGS/db.cache-0"
+}
+case_old_image() {
+    before=$(identity)
+    is_refused image.tag=this 'cannot downgrade'
+    settle
+    [[ $(identity) == "$before" ]]
+}
+case_lost_disk() {
+    kubectl delete pvc data-cache-1 --wait=false
+    crash cache-1
+    within 200 in_step
+}
+case_backup() {
+    kubectl apply -f - <<<'{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "backups"},
+        "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}'
+    kubectl create job now --from cronjob/cache-backup
+    job now
+}
+case_restore() { # into a second release, which has only one machine, and no right to read zones
+    machine=$(machines -l job-name=now) backup=$(basename disks/*/cache.db.*.backup)
+    helm install second "$chart" --wait --timeout 400s \
+        --set "image.tag=next,backup.claim=backups,controller.readZones=false,nodeSelector.kubernetes\.io/hostname=$machine"
+    logged "$machine.*One machine holds a majority"
+    kubectl create job restore --from cronjob/second-backup --dry-run=client -o json |
+        kubectl patch --local -f - -o json -p '{"spec": {"backoffLimit": 0, "template": {"spec": {"containers": [{"name": "backup",
+            "args": ["ringleader restore /backups/'"$backup"' --config /etc/ringleader/cluster.toml"]}]}}}}' | kubectl create -f -
+    job restore
+    [[ $(in_pod db.second-0 ringleader keys --prefix shop: --config $file | grep -c 'shop:[0-9]') == 64 ]]
+    helm uninstall second
+}
+case_reinstall() { # the application gets errors meanwhile, but its counters stay
+    if [[ ${TOOL:-} == kubectl ]]; then helm template cache "$chart" --namespace db | kubectl delete -f -; else helm uninstall cache; fi
+    within 120 has_pods 0
+    settle
+    has 3
+    within 200 has_counted "$EPOCHSECONDS" 64
+    began=$EPOCHSECONDS
+    ! grep ' wrong ' "$LOGS/web.shop"
+}
+
+(($#)) || set -- install every-value same five machine-dies three rollback rollback-down second-thoughts setting refusals \
+    broken-rollout change-while-down old-image lost-disk backup restore reinstall
+touch "$LOGS"/{db.controller,web.shop}
+for name; do
+    began=$EPOCHSECONDS first_line=$(($(wc -l <"$LOGS/db.controller") + 1))
+    (
+        set -e
+        "case_${name//-/_}"
+        no_error
+    ) &>"$LOGS/case.$name"
+    code=$?
+    counted "$began" | awk -v head="$name: $((EPOCHSECONDS - began)) s" -v code=$code '
+        { n[$2]++ } $2 == "ok" { if (last && $1 - last > gap) gap = $1 - last; last = $1 }
+        END { printf "%s %s, %d increments, %d errors, %d wrong, longest gap %.1f s\n",
+            code ? "WRONG" : "RIGHT", head, n["ok"], n["error"], n["wrong"], gap }'
+    if ((code)); then
+        tail "$LOGS/case.$name" "$LOGS/db.controller"
+        kubectl get pods --all-namespaces -o wide
+        exit 1
+    fi
+done

@@ -1,0 +1,56 @@
+#!/usr/bin/env bash
+# Runs a command beside a real control plane of Kubernetes, whose pods machines.py runs. Needs root and "make package".
+#   src/lab/kubernetes/run.sh src/lab/kubernetes/cases.sh install five        (or: src/lab/kubernetes/run.sh bash)
+# Everything lives in new network, mount and process namespaces, without a route out, and ends with the command.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+here=src/lab/kubernetes
+if [[ $1 != --inside ]]; then
+    ((EUID == 0)) || { echo "This test needs root for its namespaces." >&2 && exit 1; }
+    src/lab/bin/install.sh ip openssl python3
+    $here/tools.sh target/kubernetes/tools kubernetes-{server,client}=1.34.3 kubernetes-helm=4.2.0 etcd
+    exec unshare --net --mount --pid --fork --mount-proc --kill-child $here/run.sh --inside "$@"
+fi
+shift
+(($$ == 1))
+
+umask 022
+mount -t tmpfs -o mode=755 none /run
+LOGS=$(mktemp -d "$PWD/target/kubernetes/logs.XXXX")
+export LOGS RIG=/run/rig PATH=$PWD/target/kubernetes/tools/bin:$PATH GOGC=400 NO_PROXY='*' no_proxy='*'
+export KUBECONFIG=$RIG/config KUBECACHEDIR=$RIG/cache HELM_CACHE_HOME=$RIG/helm HELM_CONFIG_HOME=$RIG/helm
+mkdir -p $RIG/{exec,images}
+ip link set lo up
+ip link add pods address 02:00:00:00:00:01 type bridge
+ip address add 10.244.0.1/16 dev pods
+ip link set pods up
+ip route add local 10.96.0.0/24 dev lo
+$here/images.sh $RIG/images &
+images=$!
+
+openssl ecparam -name prime256v1 -genkey -noout -out $RIG/key
+token=$(openssl rand -hex 16)
+echo "$token,admin,1,system:masters" >$RIG/tokens
+install -m 600 /dev/stdin "$KUBECONFIG" <<END
+{ "apiVersion": "v1", "kind": "Config", "current-context": "t", "users": [{ "name": "t", "user": { "token": "$token" } }],
+  "contexts": [{ "name": "t", "context": { "cluster": "t", "user": "t", "namespace": "db" } }],
+  "clusters": [{ "name": "t", "cluster": { "server": "https://10.244.0.1:6443", "certificate-authority": "apiserver.crt" } }] }
+END
+etcd --data-dir $RIG/etcd &>"$LOGS/etcd" &
+kube-apiserver --etcd-servers http://127.0.0.1:2379 --bind-address 10.244.0.1 --advertise-address 10.244.0.1 --cert-dir $RIG \
+    --token-auth-file $RIG/tokens --authorization-mode RBAC --service-cluster-ip-range 10.96.0.0/24 --endpoint-reconciler-type none \
+    --service-account-key-file $RIG/key --service-account-signing-key-file $RIG/key --service-account-issuer test \
+    --disable-admission-plugins TaintNodesByCondition &>"$LOGS/apiserver" &
+until kubectl get --raw /readyz &>/dev/null; do
+    ((SECONDS < 300)) || { echo "The API server does not start. See $LOGS." >&2 && exit 1; }
+    sleep 3
+done
+kube-controller-manager --kubeconfig "$KUBECONFIG" --secure-port 0 --leader-elect=false --root-ca-file $RIG/apiserver.crt \
+    --flex-volume-plugin-dir $RIG/flex --controllers statefulset,deployment,replicaset,job,cronjob,disruption,endpointslice \
+    --controllers serviceaccount,garbagecollector,namespace,persistentvolume-binder,pvc-protection,root-ca-cert-publisher \
+    &>"$LOGS/controllers" &
+kube-scheduler --kubeconfig "$KUBECONFIG" --secure-port 0 --leader-elect=false &>"$LOGS/scheduler" &
+wait $images
+python3 -Bu $here/machines.py &>"$LOGS/machines" &
+echo "The control plane is up after $SECONDS s. The logs are in $LOGS."
+"$@"

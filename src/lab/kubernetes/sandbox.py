@@ -1,0 +1,75 @@
+"""What the containers of a pod share: a network namespace with a new address, and volumes, which are in memory."""
+import base64
+import itertools
+import threading
+import time
+from pathlib import Path
+
+from rig import GATE, RIG, Json, api, sh
+
+numbers = itertools.count(257)
+
+
+class Sandbox:
+    def __init__(self, pod: Json) -> None:
+        self.meta, self.spec = pod["metadata"], pod["spec"]
+        self.name, self.space = self.meta["name"], self.meta["namespace"]
+        self.id, self.base = f"{self.space}.{self.name}", f"/api/v1/namespaces/{self.space}"
+        self.home: Path = RIG / "pods" / self.meta["uid"]
+        self.ending, self.lock = threading.Event(), threading.Lock()
+        self.ip, self.net, self.projected = "", "", 0.0
+        self.volumes: dict[str, Path] = {}
+
+    def connect(self) -> None:
+        number = next(numbers)
+        ip, self.net = f"10.244.{number // 256}.{number % 256}", f"pod{number}"
+        sh(f"""ip netns add {self.net}
+            ip link add {self.net} up master pods type veth peer name eth0 netns {self.net}
+            printf '%s\n' 'link set lo up' 'link set eth0 up' 'address add {ip}/16 dev eth0' 'route add 10.96.0.0/24 via {GATE}' |
+                ip -n {self.net} -batch -""")
+        self.ip = ip
+
+    def disconnect(self) -> None:
+        if self.ip:
+            sh(f"ip link delete {self.net}; ip netns delete {self.net}")
+
+    def files(self, source: Json) -> dict[str, bytes]:
+        if "projected" in source:
+            return {name: content for each in source["projected"]["sources"] for name, content in self.files(each).items()}
+        if secret := source.get("secret"):
+            data = api("GET", f"{self.base}/secrets/{secret['secretName']}")["data"]
+            items = secret.get("items") or [{"key": key, "path": key} for key in data]
+            return {each["path"]: base64.b64decode(data[each["key"]]) for each in items}
+        if "configMap" in source:
+            data = api("GET", f"{self.base}/configmaps/{source['configMap']['name']}")["data"]
+            return {key: text.encode() for key, text in data.items()}
+        if "serviceAccountToken" in source:
+            reply = api("POST", f"{self.base}/serviceaccounts/{self.spec['serviceAccountName']}/token", {"spec": {}})
+            return {"token": reply["status"]["token"].encode()}
+        return {}
+
+    def disk(self, claim: str) -> Path:
+        path: Path = RIG / "disks" / api("GET", f"{self.base}/persistentvolumeclaims/{claim}")["spec"]["volumeName"]
+        (path / "lost+found").mkdir(parents=True, exist_ok=True)
+        if group := self.spec["securityContext"].get("fsGroup"):
+            sh(f"chgrp -R {group} {path}; chmod -R ug+rwX {path}")
+        return path
+
+    def project(self) -> bool:
+        """Writes the volumes. Returns false if a Secret or its key is missing."""
+        self.projected = time.time()
+        try:
+            with self.lock:
+                for volume in self.spec.get("volumes", []):
+                    if claim := volume.get("persistentVolumeClaim"):
+                        self.volumes[volume["name"]] = self.volumes.get(volume["name"]) or self.disk(claim["claimName"])
+                        continue
+                    path = self.volumes[volume["name"]] = self.home / volume["name"]
+                    path.mkdir(parents=True, exist_ok=True)
+                    path.chmod(0o777)
+                    for name, content in self.files(volume).items():
+                        (path / ".new").write_bytes(content)
+                        (path / ".new").rename(path / name)
+            return True
+        except KeyError:
+            return False

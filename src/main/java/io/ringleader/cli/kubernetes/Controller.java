@@ -1,0 +1,143 @@
+package io.ringleader.cli.kubernetes;
+
+import io.ringleader.cli.client.Members;
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.client.RingClient;
+import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.kubernetes.Observed.Pod;
+import io.ringleader.cli.kubernetes.Observed.StatefulSet;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.RingRecord;
+import io.ringleader.config.Schema;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Observes a release, and takes the step that {@link NextStep} chooses. It remembers only its last line in the log. */
+final class Controller {
+    private static final Logger log = LoggerFactory.getLogger(Controller.class);
+    private static final int ANSWER_MILLIS = 3_000;
+    private static final int SECRET_BYTES = 32;
+
+    private final Release release;
+    private final SecureRandom random;
+    private String lastLine = "";
+
+    Controller(Release release, SecureRandom random) {
+        this.release = release;
+        this.random = random;
+    }
+
+    /** Takes one step. Returns whether the cluster has the wanted values. */
+    boolean step(Wanted wanted) throws InterruptedException {
+        try {
+            Release.Secret secret = release.secret();
+            Observed seen = observe(wanted, secret.file());
+            Step step = new NextStep(wanted, seen).choose();
+            take(step, wanted, seen.set(), secret);
+            return step instanceof Step.Done;
+        } catch (IOException | CommandFailedException e) {
+            say(Level.WARN, "Trying again: " + e.getMessage());
+            return false;
+        }
+    }
+
+    /** Asks the nodes last, so that their answers are fresh when a node is stopped. */
+    private Observed observe(Wanted wanted, Optional<NodeFile> file) throws IOException, InterruptedException {
+        StatefulSet set = release.statefulSet();
+        List<Pod> pods = new ArrayList<>();
+        List<NodeTarget> targets = new ArrayList<>();
+        List<NodeReport> reports = new ArrayList<>();
+        for (int node = 1; node <= Math.min(set.size(), Wanted.NODES_MAX); node++) {
+            String name = release.names().pod(node);
+            Optional<Pod> pod = release.pod(node);
+            pod.ifPresent(pods::add);
+            String ip = pod.map(Pod::ip).orElse(""); // DNS may still have the address of an earlier pod
+            if (ip.isEmpty()) {
+                reports.add(NodeReport.silent(node, name, "it does not run"));
+            } else {
+                targets.add(new NodeTarget(node, name, new InetSocketAddress(ip, Names.CLIENT_PORT)));
+            }
+        }
+        if (wanted.checked().isPresent()) {
+            reports.addAll(ask(targets, wanted.config()));
+        }
+        Members.requireOneCluster(reports);
+        return new Observed(set, file, pods, reports);
+    }
+
+    private static List<NodeReport> ask(List<NodeTarget> targets, ClusterConfig config) throws InterruptedException {
+        List<NodeReport> reports = new ArrayList<>(NodeTarget.ask(targets, NodeTarget.login(config), ANSWER_MILLIS));
+        for (int i = 0; i < targets.size(); i++) {
+            NodeTarget target = targets.get(i);
+            NodeReport report = reports.get(i);
+            boolean isOwn = report.id() == target.id()
+                    && config.name().equals(report.settings().get("cluster_name"));
+            if (report.isUp() && !isOwn) {
+                reports.set(i, NodeReport.silent(target.id(), target.name(), "another process has its address"));
+            }
+        }
+        return reports;
+    }
+
+    private void take(Step step, Wanted wanted, StatefulSet set, Release.Secret secret)
+            throws IOException, InterruptedException {
+        if (step instanceof Step.Refuse refuse) {
+            say(Level.ERROR, "Refused: " + refuse.reason());
+        } else if (step instanceof Step.Wait wait) {
+            say(Level.INFO, "Waiting: " + wait.reason());
+        } else if (step instanceof Step.WriteFile write) {
+            release.writeFile(secret, write.file(), secret.file().isPresent() ? secret.peerSecret() : drawSecret());
+            say(Level.INFO, "Wrote the file for nodes " + write.file().ring().nodeIds() + ".");
+        } else if (step instanceof Step.SetPods pods) {
+            release.setPods(set, pods.size(), pods.fileRevision());
+            say(Level.INFO, "Asked for " + pods.size() + " pods with revision " + pods.fileRevision() + " of the file.");
+        } else if (step instanceof Step.Delete delete) {
+            release.delete(delete.pod());
+            say(Level.INFO, "Replacing " + release.names().pod(delete.pod().node()) + ", which has not started.");
+        } else if (step instanceof Step.Evict evict) {
+            release.evict(evict.pod());
+            say(Level.INFO, "Replacing " + release.names().pod(evict.pod().node()) + ".");
+        } else if (step instanceof Step.ApplyRing apply) {
+            client(wanted, secret).apply(apply.ring());
+            say(Level.INFO, describe(apply.ring()));
+        } else if (step instanceof Step.ApplySettings apply) {
+            client(wanted, secret).apply(apply.order());
+            say(Level.INFO, String.join(" ", apply.changes()));
+        } else {
+            Step.Done done = (Step.Done) step;
+            String warning = done.warning().map(text -> " " + text).orElse("");
+            say(warning.isEmpty() ? Level.INFO : Level.WARN, "Done: " + describe(done.ring()) + warning);
+        }
+    }
+
+    private static RingClient client(Wanted wanted, Release.Secret secret) {
+        return new RingClient(wanted.config().with(Schema.PEER_SECRET, secret.peerSecret()));
+    }
+
+    private static String describe(RingRecord ring) {
+        return "Ring " + ring.version() + " is in force, with " + ring.nodes().size() + " nodes in "
+                + ring.nodes().stream().flatMap(node -> node.zone().stream()).toList() + ".";
+    }
+
+    private String drawSecret() {
+        byte[] bytes = new byte[SECRET_BYTES];
+        random.nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    private void say(Level level, String line) {
+        if (!line.equals(lastLine)) {
+            log.atLevel(level).log(line);
+        }
+        lastLine = line;
+    }
+}

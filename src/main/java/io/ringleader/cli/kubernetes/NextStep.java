@@ -1,0 +1,185 @@
+package io.ringleader.cli.kubernetes;
+
+import io.ringleader.cli.admin.ClusterFacts;
+import io.ringleader.cli.admin.ClusterReport;
+import io.ringleader.cli.admin.RingChange;
+import io.ringleader.cli.admin.SettingsChange;
+import io.ringleader.cli.admin.UpgradeAdvice;
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.kubernetes.Observed.Phase;
+import io.ringleader.cli.kubernetes.Observed.Pod;
+import io.ringleader.config.RingRecord.Member;
+import io.ringleader.config.RingRecord;
+import io.ringleader.config.Settings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Chooses the next step of the controller. This is a pure function of what is wanted and what is observed. */
+record NextStep(Wanted wanted, Observed seen) {
+    Step choose() {
+        if (!seen.set().checksum().equals(wanted.checksum())) {
+            return new Step.Wait("The StatefulSet has other values than this controller. If this lasts, Kubernetes has"
+                    + " refused the StatefulSet. For example, the size and class of the storage are fixed.");
+        }
+        return new Refusals(wanted, seen)
+                .first()
+                .<Step>map(Step.Refuse::new)
+                .orElseGet(() -> seen.file().map(this::maintain).orElseGet(this::install));
+    }
+
+    /** The pods wait for their file, so the first ring can have the zones of their machines. */
+    private Step install() {
+        return providePods(wanted.nodes(), NodeFile.FIRST_REVISION)
+                .or(() -> Zones.of(wanted, seen)
+                        .map(zones -> new Step.WriteFile(new NodeFile(
+                                wanted.settings(), NodeFile.FIRST_REVISION, wanted.ring(1, zones::zoneOf)))))
+                .orElseGet(() -> new Step.Wait("Not all pods have a machine yet."));
+    }
+
+    private Step maintain(NodeFile file) {
+        RingRecord listed = seen.ring().map(this::withAllPods).orElse(file.ring());
+        NodeFile next = file.with(wanted.settings(), listed);
+        Step silence = new Step.Wait("No node knows the ring. " + String.join(" ", absences(listed.nodeIds())));
+        if (listed.nodes().size() < wanted.config().replicas()) {
+            return silence; // no node would start with this file
+        } else if (!next.equals(file)) {
+            return new Step.WriteFile(next);
+        }
+        // Without a ring, nobody knows which pods are spare.
+        int size = Math.max(
+                listed.nodes().size(), seen.ring().isEmpty() ? seen.set().size() : 0);
+        return providePods(size, file.revision())
+                .or(() -> seen.ring().map(this::change))
+                .orElse(silence);
+    }
+
+    /** Adds the nodes that will join the ring, and the nodes that have left it but still have a pod. */
+    private RingRecord withAllPods(RingRecord ring) {
+        int present = Math.min(seen.set().size(), Wanted.NODES_MAX);
+        int size = Math.max(Collections.max(ring.nodeIds()), Math.max(wanted.nodes(), present));
+        List<Member> all = IntStream.rangeClosed(1, size)
+                .mapToObj(node -> wanted.names().member(node, zoneIn(ring, node)))
+                .toList();
+        return all.equals(ring.nodes())
+                ? ring
+                : ring.withNodes(ring.replicas(), all).withVersion(ring.version() + 1);
+    }
+
+    private static Optional<String> zoneIn(RingRecord ring, int node) {
+        return ring.nodes().stream()
+                .filter(member -> member.id() == node)
+                .findFirst()
+                .flatMap(Member::zone);
+    }
+
+    /** Also replaces the outdated pods that cannot start, so that corrected values heal a broken rollout. */
+    private Optional<Step> providePods(int size, long fileRevision) {
+        if (seen.set().size() != size || seen.set().fileRevision() != fileRevision) {
+            return Optional.of(new Step.SetPods(size, fileRevision));
+        } else if (seen.set().podRevision().isEmpty()) {
+            return Optional.of(new Step.Wait("Kubernetes has not noticed the change of the StatefulSet yet."));
+        }
+        // The probe alone does not decide. Suppose a node still copies one partition: other partitions may need its vote.
+        return seen.outdated().stream()
+                .filter(pod -> pod.phase() == Phase.WAITING || pod.phase() == Phase.STARTING)
+                .filter(pod -> !seen.serves(pod.node()))
+                .findFirst()
+                .map(Step.Delete::new);
+    }
+
+    private Step change(RingRecord ring) {
+        List<String> absences = absences(wanted.config().ringRecord().nodeIds());
+        Optional<Zones> zones = Zones.of(wanted, seen);
+        if (!absences.isEmpty() || zones.isEmpty()) {
+            return new Step.Wait("Not all nodes are up. " + String.join(" ", absences));
+        }
+        RingRecord next = wanted.ring(ring.version() + 1, zones.get()::zoneOf);
+        if (!wanted.ring(ring.version(), node -> zoneIn(ring, node)).equals(ring)) {
+            // This step does not wait for the replicas, so the user can cancel a change, or remove a dead node. If the
+            // ring does not fit, the new pods may have the memory for it.
+            Step apply = apply(ring, next);
+            return apply instanceof Step.ApplyRing
+                    ? apply
+                    : awaitReplicas(ring).or(this::replacePod).orElse(apply);
+        }
+        // New zones come last, because each replaced pod may move.
+        return awaitReplicas(ring)
+                .or(this::removeSparePods)
+                .or(this::replacePod)
+                .or(this::applySettings)
+                .orElseGet(() -> zones.get().isSafer(next, ring)
+                        ? apply(ring, next)
+                        : new Step.Done(ring, zones.get().warning(ring)));
+    }
+
+    private Step apply(RingRecord ring, RingRecord next) {
+        List<String> problems = RingChange.of(ring, next, seen.reports()).problems();
+        return problems.isEmpty() ? new Step.ApplyRing(next) : new Step.Refuse(String.join(" ", problems));
+    }
+
+    /** Returns a sentence for each of these nodes that does not answer, or will stop soon. */
+    private List<String> absences(List<Integer> nodes) {
+        List<String> absences = new ArrayList<>();
+        for (NodeReport report : seen.reports()) {
+            seen.pod(report.id())
+                    .filter(pod -> pod.phase() == Phase.TERMINATING)
+                    .map(pod -> "it is terminating")
+                    .or(report::problem)
+                    .filter(problem -> nodes.contains(report.id()))
+                    .ifPresent(problem -> absences.add(wanted.names().pod(report.id()) + ": " + problem + "."));
+        }
+        return absences;
+    }
+
+    /** Waits until {@code ringleader status --upgrade} would let a node stop, and Kubernetes agrees. */
+    private Optional<Step> awaitReplicas(RingRecord ring) {
+        List<NodeReport> reports = seen.reports().stream()
+                .filter(report -> ring.has(report.id()) || seen.serves(report.id()))
+                .toList();
+        List<String> reasons = new ArrayList<>();
+        for (NodeReport report : reports) {
+            String name = wanted.names().pod(report.id());
+            report.diskTrouble().ifPresent(trouble -> reasons.add(name + ": " + trouble + "."));
+            if (ring.has(report.id()) && !seen.pod(report.id()).map(Pod::phase).equals(Optional.of(Phase.READY))) {
+                reasons.add(name + " is not ready.");
+            }
+        }
+        ClusterFacts facts = new ClusterReport(reports, Optional.empty()).facts(Optional.empty());
+        if (!UpgradeAdvice.obstacles(facts, "the new image").isEmpty()) {
+            reasons.add(
+                    facts.moving().isEmpty()
+                            ? "Not all replicas are healthy and in step. \"ringleader status\" says more."
+                            : facts.moving().size() + " partitions are moving.");
+        }
+        return reasons.isEmpty() ? Optional.empty() : Optional.of(new Step.Wait(String.join(" ", reasons)));
+    }
+
+    /** The disks of these pods stay. */
+    private Optional<Step> removeSparePods() {
+        if (seen.set().size() > wanted.nodes()) {
+            return Optional.of(new Step.SetPods(wanted.nodes(), seen.set().fileRevision()));
+        }
+        return seen.set().existing() > wanted.nodes()
+                ? Optional.of(new Step.Wait("The spare pods are terminating."))
+                : Optional.empty();
+    }
+
+    private Optional<Step> replacePod() {
+        return seen.outdated().stream().max(Comparator.comparingInt(Pod::node)).map(Step.Evict::new);
+    }
+
+    private Optional<Step> applySettings() {
+        Settings settings = wanted.config().settings();
+        SettingsChange change = new SettingsChange(seen.reports());
+        if (change.changesValues(settings)) {
+            return change.orderFor(settings).map(order -> new Step.ApplySettings(order, change.describe(settings)));
+        }
+        return change.hasArrived(settings) && !change.isInTransition()
+                ? Optional.empty()
+                : Optional.of(new Step.Wait("The settings have not reached all nodes yet."));
+    }
+}

@@ -1,0 +1,58 @@
+package io.ringleader.cli.kubernetes;
+
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ConfigException;
+import io.ringleader.config.ConfigFile;
+import io.ringleader.config.RingRecord.Member;
+import io.ringleader.config.RingRecord;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The configuration file of the nodes, without its secret.
+ *
+ * @param revision rises with each change of the settings. A checksum would not do. Suppose a container restarts with new
+ *     settings, and then the user returns to the old settings: its pod would seem up to date
+ * @param ring has a node for each pod, because a node starts only if the file names it
+ */
+record NodeFile(String settings, long revision, RingRecord ring) {
+    static final Path PATH = Path.of("/etc/ringleader/cluster.toml");
+    static final long FIRST_REVISION = 1;
+
+    NodeFile with(String newSettings, RingRecord newRing) {
+        return new NodeFile(newSettings, newSettings.equals(settings) ? revision : revision + 1, newRing);
+    }
+
+    /** Returns the content; empty if the file has settings that only a later release knows. */
+    Optional<ClusterConfig> parse() {
+        try {
+            return Optional.of(ConfigFile.parse(text("only for the check"), PATH));
+        } catch (ConfigException e) {
+            return Optional.empty();
+        }
+    }
+
+    String text(String secret) {
+        return text(settings, secret, ring.version(), ring.nodes());
+    }
+
+    static String text(String settings, String secret, long ringVersion, List<Member> nodes) {
+        List<String> lines = new ArrayList<>(List.of(settings.strip()));
+        lines.add("cluster.peer_secret = " + ConfigFile.quoted(secret));
+        lines.add("ring.version = " + ringVersion);
+        for (Member node : nodes) {
+            lines.add("\n[[node]]");
+            lines.add("id = " + node.id());
+            lines.add("client = \"" + node.client() + "\"");
+            lines.add("peer = \"" + node.peer() + "\"");
+            node.zone().ifPresent(zone -> lines.add("zone = " + ConfigFile.quoted(zone)));
+            lines.add("client_listen = \"0.0.0.0:" + Names.CLIENT_PORT + "\"");
+            lines.add("peer_listen = \"0.0.0.0:" + Names.PEER_PORT + "\"");
+            lines.add("http = \"0.0.0.0:" + Names.HTTP_PORT + "\"");
+            lines.add("data = \"/var/lib/ringleader/data\"");
+        }
+        return String.join("\n", lines) + "\n";
+    }
+}

@@ -1,0 +1,107 @@
+package io.ringleader.cli.kubernetes;
+
+import io.ringleader.cli.admin.Moves;
+import io.ringleader.cli.admin.UpgradeAdvice;
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.kubernetes.Observed.Phase;
+import io.ringleader.cli.kubernetes.Observed.Pod;
+import io.ringleader.cli.serve.ContainerFit;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.RingRecord;
+import io.ringleader.config.Schema;
+import io.ringleader.ring.RingPlan;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** Finds the reasons to leave a cluster alone until the user has corrected something. */
+record Refusals(Wanted wanted, Observed seen) {
+    private static final long MIB = 1 << 20;
+    private static final long MEMORY_MIN_BYTES = 256 * MIB;
+    private static final int REPLICAS_MIN = 3;
+
+    Optional<String> first() {
+        if (wanted.checked().isEmpty()) {
+            return Optional.of(String.join(" ", wanted.mistakes()));
+        } else if (wanted.config().replicas() < REPLICAS_MIN) {
+            return Optional.of("cluster.replicas must be at least 3, or no node could restart without an outage.");
+        } else if (seen.file().isEmpty() && seen.pods().stream().anyMatch(Refusals::runs)) {
+            return Optional.of("Nodes run, but their Secret is empty, and a new secret would split the cluster."
+                    + " Restore the Secret, or delete the pods of all nodes.");
+        }
+        return UpgradeAdvice.againstDowngrade(seen.reports())
+                .map(advice -> String.join(" ", advice.lines()))
+                .or(this::otherPartitions)
+                .or(() -> seen.file()
+                        .filter(file -> !file.settings().equals(wanted.settings()))
+                        .flatMap(NodeFile::parse)
+                        .flatMap(this::needsOutage))
+                .or(this::tooLittleMemory);
+    }
+
+    private static boolean runs(Pod pod) {
+        return pod.phase() != Phase.WAITING && pod.phase() != Phase.TERMINATING;
+    }
+
+    private Optional<String> otherPartitions() {
+        return seen.ring()
+                .or(() -> seen.file().map(NodeFile::ring))
+                .filter(ring -> ring.partitions() != wanted.config().partitions())
+                .map(ring -> "The cluster has " + ring.partitions()
+                        + " partitions, and their number is fixed when a cluster is created.");
+    }
+
+    private Optional<String> needsOutage(ClusterConfig before) {
+        ClusterConfig after = wanted.config();
+        if (!before.agreement(true).equals(after.agreement(true))) {
+            return Optional.of("Nodes with " + after.agreement(true) + " cannot work together with nodes with "
+                    + before.agreement(true) + ". To stop all nodes, uninstall the chart. The disks stay.");
+        } else if (skipsOptionalLogins(before, after) || skipsOptionalLogins(after, before)) {
+            return Optional.of("Logins cannot be turned on or off in one step. First apply usersSecret together with"
+                    + " settings.cluster.allow_unauthenticated_clients=true.");
+        }
+        return Optional.empty();
+    }
+
+    private static boolean skipsOptionalLogins(ClusterConfig open, ClusterConfig closed) {
+        return !open.settings().has(Schema.AUTH_FILE)
+                && closed.settings().has(Schema.AUTH_FILE)
+                && !closed.get(Schema.ANY_CLIENTS);
+    }
+
+    private Optional<String> tooLittleMemory() {
+        long limitBytes = seen.set().memoryBytes();
+        String tooLittle = "Too little memory: with " + limitBytes / MIB + " MiB and these settings, a node ";
+        long roomBytes = limitBytes < MEMORY_MIN_BYTES ? 0 : ContainerFit.roomBytes(wanted.config(), 1, limitBytes);
+        if (roomBytes == 0) {
+            return Optional.of(tooLittle + "cannot work. It needs at least 256 MiB, and more for large values.");
+        }
+        // Only lowered memory counts. Otherwise a full cluster could not be changed at all.
+        long configuredBytes = wanted.config().limits().memoryBytes();
+        boolean isLowered = seen.pods().stream().anyMatch(pod -> pod.memoryBytes() > limitBytes)
+                || (configuredBytes > 0
+                        && seen.reports().stream().anyMatch(node -> node.memoryBytes() > configuredBytes));
+        return seen.ring()
+                .filter(ring -> isLowered)
+                .map(this::neededBytes)
+                .filter(bytes -> bytes > roomBytes)
+                .map(bytes -> tooLittle + "has room for " + roomBytes / MIB + " MiB of items, but needs " + bytes / MIB
+                        + " MiB. First delete items or add nodes.");
+    }
+
+    /** Returns the room for the items of the fullest node, now or in the wanted ring, and for a copy of a partition. */
+    private long neededBytes(RingRecord inForce) {
+        long[] sizes = Moves.partitionBytes(inForce.partitions(), seen.reports());
+        RingRecord next = Zones.of(wanted, seen)
+                .map(zones -> wanted.ring(inForce.version(), zones::zoneOf))
+                .orElse(inForce);
+        long itemBytes = RingPlan.of(inForce.ring(), next.ring()).holdings(sizes).stream()
+                .mapToLong(holding -> Math.max(holding.bytesBefore(), holding.bytesAfter()))
+                .max()
+                .orElseThrow();
+        double usableShare = seen.reports().stream()
+                .mapToDouble(NodeReport::usableShare)
+                .min()
+                .orElseThrow();
+        return (long) ((itemBytes + Arrays.stream(sizes).max().orElseThrow()) / usableShare);
+    }
+}

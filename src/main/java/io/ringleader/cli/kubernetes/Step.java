@@ -1,0 +1,35 @@
+package io.ringleader.cli.kubernetes;
+
+import io.ringleader.cli.kubernetes.Observed.Pod;
+import io.ringleader.config.RingRecord;
+import io.ringleader.config.SettingsOrder;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * All that the controller can do. Each step is at most one write, which fails if its object has changed since the
+ * observation. So the controller may be killed at any time, or run twice.
+ */
+sealed interface Step {
+    /** The user must correct something. */
+    record Refuse(String reason) implements Step {}
+
+    record Wait(String reason) implements Step {}
+
+    record WriteFile(NodeFile file) implements Step {}
+
+    /** Changes the StatefulSet. Another revision makes all pods outdated, but ends none. */
+    record SetPods(int size, long fileRevision) implements Step {}
+
+    /** Deletes a pod that does not serve. The disruption budget might never allow its eviction. */
+    record Delete(Pod pod) implements Step {}
+
+    /** Ends a pod if the disruption budget agrees. So two controllers, or a drain, do not stop two nodes at once. */
+    record Evict(Pod pod) implements Step {}
+
+    record ApplyRing(RingRecord ring) implements Step {}
+
+    record ApplySettings(SettingsOrder order, List<String> changes) implements Step {}
+
+    record Done(RingRecord ring, Optional<String> warning) implements Step {}
+}

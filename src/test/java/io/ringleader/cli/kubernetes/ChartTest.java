@@ -1,0 +1,54 @@
+package io.ringleader.cli.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonPrimitive;
+import io.ringleader.config.ConfigFile;
+import io.ringleader.config.Schema;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks that the chart and the controller agree. "make lint" checks that the chart renders every-value.toml. */
+class ChartTest {
+    @Test
+    void nodesAcceptTheRenderedSettings(@TempDir Path directory) throws IOException {
+        Path users = Files.writeString(directory.resolve("users"), "ann:apple");
+        String settings = Files.readString(Path.of("src/lab/kubernetes/every-value.toml"))
+                .replace("/etc/ringleader-users/users", users.toString());
+        Wanted wanted = Wanted.check(new Names("cache", "db"), "", 6, settings);
+        assertThat(wanted.mistakes()).isEmpty();
+        assertThat(wanted.config().name()).isEqualTo("cache.db");
+        assertThat(wanted.config().get(Schema.CACHE_PREFIXES)).containsExactlyInAnyOrder("pages:", "<a>$(b)\"");
+    }
+
+    @Test
+    void loginsAreTurnedOnInTwoSteps(@TempDir Path directory) throws IOException {
+        Path users = Files.writeString(directory.resolve("users"), "ann:apple");
+        String required = World.SETTINGS + "cluster.auth_file = " + ConfigFile.quoted(users.toString());
+        World world = new World().install(3);
+        world.want(3, required);
+        assertThat(world.settle()).asString().contains("in one step");
+        for (String settings : List.of(required + "\ncluster.allow_unauthenticated_clients = true", required)) {
+            world.want(3, settings);
+            assertThat(world.settle()).isInstanceOf(Step.Done.class);
+        }
+    }
+
+    @Test
+    void theRoleNamesAllPodsThatTheSchemaAllows() {
+        assertThat(Path.of("deploy/helm/templates/rights.yaml")).content().contains("until " + Wanted.NODES_MAX);
+        assertThat(Path.of("deploy/helm/values.schema.json")).content().contains("\"maximum\": " + Wanted.NODES_MAX);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2Gi, 2147483648", "500M, 500000000", "1e9, 1000000000", "1288490188800m, 1288490188", "3k, 3000"})
+    void memoryMayHaveAnyUnitOfKubernetes(String quantity, long bytes) {
+        assertThat(new Tree(new JsonPrimitive(quantity)).number()).isEqualTo(bytes);
+    }
+}

@@ -1,0 +1,200 @@
+package io.ringleader.cli.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.cli.kubernetes.Observed.Machine;
+import io.ringleader.config.Schema;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+
+/** {@link World} checks at each step that no serving node stops too early, and that no data loses its pod. */
+class NextStepTest {
+    private static final String PROTECTED = World.SETTINGS + "cluster.refuse_flush_all = true\n";
+
+    enum Mistake {
+        TYPO("cluster.raeds", world -> world.want(5, World.SETTINGS + "cluster.raeds = \"local\"")),
+        PARTITIONS("has 8 partitions", world -> world.want(5, World.SETTINGS.replace("= 8", "= 16"))),
+        REPLICAS("at least 3", world -> world.want(5, World.SETTINGS + "cluster.replicas = 1")),
+        TINY_MEMORY("at least 256 MiB", world -> world.memoryBytes = 100 * World.MIB),
+        EMPTY_SECRET("Secret is empty", world -> world.file = Optional.empty()),
+        DOWNGRADE("cannot downgrade", world -> world.clusterVersion++),
+        LESS_MEMORY_THAN_ITEMS("First delete items", world -> {
+            world.partitionBytes = 90 * World.MIB;
+            world.memoryBytes = 512 * World.MIB;
+        });
+
+        final String reason;
+        final Consumer<World> make;
+
+        Mistake(String reason, Consumer<World> make) {
+            this.reason = reason;
+            this.make = make;
+        }
+    }
+
+    /** A second controller takes its steps late, perhaps for earlier values. */
+    @Property(tries = 60)
+    void afterAnyChangesAndFailuresTheClusterSafelyReachesTheLastValues(@ForAll long seed) {
+        Random random = new Random(seed);
+        World world = new World();
+        world.want(3, World.SETTINGS);
+        NextStep late = new NextStep(world.wanted, world.observe());
+        for (int event = 0; event < 250; event++) {
+            switch (random.nextInt(10)) {
+                case 0 -> disturb(world, random);
+                case 1, 2, 3 -> world.advancePods();
+                case 4 -> world.moveReplicas();
+                case 5 -> {
+                    world.take(late.choose(), late.seen());
+                    late = new NextStep(world.wanted, world.observe());
+                }
+                default -> world.step();
+            }
+        }
+        world.revive();
+        world.image = "last";
+        world.want(3 + random.nextInt(4), PROTECTED);
+        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+        assertThat(world.pods.values())
+                .hasSize(world.wanted.nodes())
+                .allMatch(pod -> pod.revision().startsWith("last"));
+        assertThat(world.ring.nodeIds()).containsExactlyElementsOf(world.pods.keySet());
+        assertThat(world.file.orElseThrow().ring()).isEqualTo(world.ring);
+        assertThat(world.settings.values().get(Schema.REFUSE_FLUSH_ALL)).isTrue();
+        assertThat(world.mostOnOneMachine()).isOne();
+    }
+
+    private static void disturb(World world, Random random) {
+        int node = 1 + random.nextInt(6);
+        switch (random.nextInt(8)) {
+            case 0 -> world.dead.add(node);
+            case 1 -> world.behind.add(node);
+            case 2 -> world.pods.remove(node);
+            case 3, 4 -> {
+                world.image = node == 1 ? World.BROKEN : "image " + node % 2;
+                world.want(3 + random.nextInt(4), random.nextBoolean() ? World.SETTINGS : PROTECTED);
+            }
+            default -> world.revive();
+        }
+    }
+
+    @Property
+    void aMistakeIsRefusedBeforeAnyWrite(@ForAll Mistake mistake, @ForAll boolean isNodeDown) {
+        World world = new World().install(3);
+        world.dead.add(isNodeDown ? 2 : 0);
+        world.advancePods();
+        world.image = "second";
+        mistake.make.accept(world);
+        assertThat(world.settle()).isInstanceOf(Step.Refuse.class).asString().contains(mistake.reason);
+        assertThat(world.writes).isEmpty();
+    }
+
+    @Property
+    void noMachineHoldsAMajorityWithAnyNumberOfZones(
+            @ForAll @IntRange(min = 3, max = 7) int nodes, @ForAll @IntRange(max = 3) int zones) {
+        World world = new World();
+        world.scheduler = node -> new Machine("m".repeat(80) + node % 3, zones == 0 ? "" : "zone-" + node % 3 % zones);
+        world.install(nodes);
+        assertThat(world.mostOnOneMachine()).isOne();
+        assertThat(world.ring.nodes()).allMatch(node -> node.zone().orElseThrow().startsWith(zones == 3 ? "z" : "m"));
+    }
+
+    @Property
+    void drainingOneOfThreeMachinesLeavesTheRingAlone(@ForAll @IntRange(min = 3, max = 7) int nodes) {
+        World world = new World().install(nodes);
+        IntFunction<Machine> usual = world.scheduler;
+        reschedule(world, node -> usual.apply(node % 3 == 0 ? 1 : node));
+        reschedule(world, usual);
+        assertThat(world.writes).isEmpty();
+    }
+
+    @Example
+    void aPodThatMovesToAFreeMachineLeavesTheRingAlone() {
+        World world = new World().install(5);
+        IntFunction<Machine> usual = world.scheduler;
+        reschedule(world, node -> node == 4 ? new Machine("free", "zone-9") : usual.apply(node));
+        assertThat(world.writes).isEmpty();
+    }
+
+    @Example
+    void aPodThatMovesBesideAnotherReplicaChangesTheRingOnce() {
+        World world = new World().install(5);
+        IntFunction<Machine> usual = world.scheduler;
+        reschedule(world, node -> usual.apply(node == 4 ? 3 : node));
+        assertThat(world.ring.version()).isEqualTo(2);
+        assertThat(world.mostOnOneMachine()).isOne();
+    }
+
+    private static void reschedule(World world, IntFunction<Machine> scheduler) {
+        world.scheduler = scheduler;
+        world.pods.clear();
+        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+    }
+
+    @Example
+    void oneMachineGetsAClusterAndAWarning() {
+        World world = new World();
+        world.scheduler = node -> new Machine("laptop", "");
+        assertThat(world.install(3).step()).asString().contains("One machine holds a majority");
+    }
+
+    @Example
+    void theSameValuesChangeNothingEvenInAFullCluster() {
+        World world = new World().install(3);
+        world.partitionBytes = 200 * World.MIB;
+        world.want(3, World.SETTINGS);
+        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+        assertThat(world.writes).isEmpty();
+    }
+
+    @Example
+    void lessMemoryIsAcceptedIfTheItemsFit() {
+        World world = new World().install(3);
+        world.memoryBytes = 256 * World.MIB;
+        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+    }
+
+    @Example
+    void aClusterThatIsTooFullToShrinkShrinksWithMoreMemory() {
+        World world = new World().install(6);
+        world.partitionBytes = 150 * World.MIB;
+        world.want(3, World.SETTINGS);
+        assertThat(world.settle()).asString().contains("writes would fail");
+        assertThat(world.writes).isEmpty();
+        world.memoryBytes *= 2;
+        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+    }
+
+    @Example
+    void aBrokenRolloutStopsAtItsFirstPodAndCorrectedValuesHealIt() {
+        World world = new World().install(3);
+        world.image = World.BROKEN;
+        assertThat(world.settle()).isInstanceOf(Step.Wait.class);
+        world.image = "first";
+        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+        assertThat(world.writes).hasExactlyElementsOfTypes(Step.Evict.class, Step.Delete.class);
+    }
+
+    @Example
+    void aDeadNodeCanBeRemoved() {
+        World world = new World().install(4);
+        world.dead.add(4);
+        world.want(3, PROTECTED);
+        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+    }
+
+    @Example
+    void aControllerOfEarlierValuesOnlyWaits() {
+        World world = new World().install(3);
+        Wanted earlier = world.wanted;
+        world.image = "second";
+        world.want(5, PROTECTED);
+        assertThat(new NextStep(earlier, world.observe()).choose()).isInstanceOf(Step.Wait.class);
+    }
+}

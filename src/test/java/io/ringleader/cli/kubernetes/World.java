@@ -1,0 +1,249 @@
+package io.ringleader.cli.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.kubernetes.Observed.Machine;
+import io.ringleader.cli.kubernetes.Observed.Phase;
+import io.ringleader.cli.kubernetes.Observed.Pod;
+import io.ringleader.cli.kubernetes.Observed.StatefulSet;
+import io.ringleader.config.ClusterSettings;
+import io.ringleader.config.RingRecord;
+import io.ringleader.net.peer.ClusterVersion;
+import io.ringleader.ring.Ring;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * A model of Kubernetes and the nodes, which checks each step of the controller against what is really the case. The
+ * real parts run in "make test-kubernetes".
+ */
+final class World {
+    static final long MIB = 1 << 20;
+    static final String SETTINGS = "cluster.name = \"c\"\nring.virtual_nodes = 4\ncluster.partitions = 8\n";
+    /** No pod starts with this image. */
+    static final String BROKEN = "broken";
+
+    private static final Names NAMES = new Names("cache", "db");
+
+    final Map<Integer, Pod> pods = new TreeMap<>();
+    final Set<Integer> dead = new HashSet<>();
+    /** These nodes serve, but are not caught up. */
+    final Set<Integer> behind = new HashSet<>();
+
+    final List<Step> writes = new ArrayList<>();
+    IntFunction<Machine> scheduler = node -> new Machine("machine-" + node % 3, "zone-" + node % 3);
+    Optional<NodeFile> file = Optional.empty();
+    ClusterSettings settings = ClusterSettings.NONE;
+    int clusterVersion = ClusterVersion.NEWEST;
+    long partitionBytes = MIB;
+    long memoryBytes = 2_048 * MIB;
+    String image = "first";
+    Wanted wanted;
+    /** Null until the cluster is founded. */
+    RingRecord ring;
+    /** Where the replicas really are. */
+    private Ring placed;
+
+    private int size = 1;
+    private long fileRevision;
+    private int setVersion;
+    private int uids;
+
+    World install(int nodes) {
+        want(nodes, SETTINGS);
+        assertThat(settle()).isInstanceOf(Step.Done.class);
+        writes.clear();
+        return this;
+    }
+
+    void want(int nodes, String text) {
+        wanted = Wanted.check(NAMES, "values " + ++setVersion, nodes, text);
+    }
+
+    /** Lets time pass until the controller is done or refuses, or for a long time. Returns its last step. */
+    Step settle() {
+        for (int round = 0; true; round++) {
+            Step step = step();
+            if (step instanceof Step.Done || step instanceof Step.Refuse || round == 80) {
+                return step;
+            }
+            advancePods();
+            moveReplicas();
+        }
+    }
+
+    Step step() {
+        Observed seen = observe();
+        Step step = new NextStep(wanted, seen).choose();
+        if (step instanceof Step.Evict) {
+            assertThat(ring.nodeIds()).as("in step").allMatch(node -> serves(node) && !behind.contains(node));
+            assertThat(isPlaced()).as("no replica moves").isTrue();
+        }
+        take(step, seen);
+        return step;
+    }
+
+    /** Ignores a step whose object has changed since the observation, as Kubernetes and the nodes do. */
+    void take(Step step, Observed seen) {
+        if (step instanceof Step.WriteFile write && file.equals(seen.file())) {
+            assertThat(write.file().parse()).as("a valid file").isPresent();
+            file = Optional.of(write.file());
+        } else if (step instanceof Step.SetPods set && seen.set().version().equals("v" + setVersion)) {
+            assertThat(placed == null ? List.<Integer>of() : placed.nodes())
+                    .as("each node with data keeps its pod")
+                    .allMatch(node -> node <= set.size() || placed.replicaCount(node) == 0);
+            size = set.size();
+            fileRevision = set.fileRevision();
+            setVersion++;
+        } else if (step instanceof Step.Delete delete && pods.containsValue(delete.pod())) {
+            assertThat(serves(delete.pod().node())).as("a deleted node serves").isFalse();
+            enter(delete.pod().node(), Phase.TERMINATING);
+        } else if (step instanceof Step.Evict evict && pods.containsValue(evict.pod()) && hasBudget()) {
+            enter(evict.pod().node(), Phase.TERMINATING);
+        } else if (step instanceof Step.ApplyRing apply && apply.ring().version() == ring.version() + 1) {
+            ring = apply.ring();
+        } else if (step instanceof Step.ApplySettings apply && apply.order().replaced() == settings.version()) {
+            settings = settings.applied(apply.order().wanted()).completed();
+        } else {
+            return;
+        }
+        writes.add(step);
+    }
+
+    private boolean hasBudget() {
+        return pods.values().stream().filter(pod -> pod.phase() == Phase.READY).count() >= size;
+    }
+
+    void advancePods() {
+        pods.values().removeIf(pod -> pod.phase() == Phase.TERMINATING || pod.node() > size);
+        for (int node = 1; node <= size; node++) {
+            Pod pod = pods.get(node);
+            if (pod == null) {
+                Optional<Machine> machine = Optional.of(scheduler.apply(node));
+                pods.put(node, new Pod(node, "uid" + uids++, "", revision(), Phase.WAITING, "", machine, memoryBytes));
+            } else if (dead.contains(node) || pod.revision().startsWith(BROKEN) || file.isEmpty()) {
+                enter(node, Phase.WAITING);
+            } else if (pod.phase() == Phase.WAITING && file.get().ring().has(node)) {
+                enter(node, Phase.STARTING);
+            } else if (pod.phase() == Phase.STARTING && ring != null && !behind.contains(node)) {
+                enter(node, Phase.READY);
+            }
+        }
+        if (ring == null && file.isPresent() && file.get().ring().nodeIds().stream().allMatch(this::runs)) {
+            assertThat(file.get().ring().version()).isOne();
+            ring = file.get().ring();
+            placed = ring.ring();
+            settings = ClusterSettings.ofFile(file.get().parse().orElseThrow().settings());
+            // In this model, the pods change as soon as the cluster begins.
+            List.copyOf(pods.keySet()).stream().filter(this::runs).forEach(node -> enter(node, Phase.READY));
+        }
+    }
+
+    void moveReplicas() {
+        if (ring != null && ring.nodeIds().stream().allMatch(node -> serves(node) && node <= size)) {
+            placed = ring.ring();
+        }
+    }
+
+    /** Each process of a pod changes its version. */
+    private void enter(int node, Phase phase) {
+        Pod pod = pods.get(node);
+        String version = phase == pod.phase() ? pod.version() : "v" + uids++;
+        pods.put(node, new Pod(node, pod.uid(), version, pod.revision(), phase, "", pod.machine(), pod.memoryBytes()));
+    }
+
+    /** A dead node comes back as a new process. */
+    void revive() {
+        dead.stream().filter(pods::containsKey).forEach(node -> enter(node, Phase.WAITING));
+        dead.clear();
+        behind.clear();
+    }
+
+    private String revision() {
+        return image + " " + memoryBytes + " " + fileRevision;
+    }
+
+    private boolean runs(int node) {
+        return pods.containsKey(node) && pods.get(node).phase() != Phase.WAITING && !dead.contains(node);
+    }
+
+    private boolean serves(int node) {
+        return ring != null && runs(node) && pods.get(node).phase() != Phase.TERMINATING;
+    }
+
+    boolean isPlaced() {
+        Ring goal = ring.ring();
+        return IntStream.range(0, goal.partitions())
+                .allMatch(partition -> goal.replicas(partition).containsAll(placed.replicas(partition)));
+    }
+
+    /** Returns the most replicas that one machine has of one partition. */
+    int mostOnOneMachine() {
+        int most = 0;
+        for (int partition = 0; partition < placed.partitions(); partition++) {
+            List<Optional<Machine>> machines = placed.replicas(partition).stream()
+                    .map(node -> pods.get(node).machine())
+                    .toList();
+            most = Math.max(most, 1 + machines.size() - Set.copyOf(machines).size());
+        }
+        return most;
+    }
+
+    Observed observe() {
+        return new Observed(
+                new StatefulSet(
+                        "v" + setVersion, wanted.checksum(), size, pods.size(), fileRevision, revision(), memoryBytes),
+                file,
+                pods.values().stream().filter(pod -> pod.node() <= size).toList(),
+                IntStream.rangeClosed(1, size).mapToObj(this::report).toList());
+    }
+
+    private NodeReport report(int node) {
+        if (ring == null || !runs(node)) {
+            return NodeReport.silent(node, "", "down");
+        }
+        Map<String, String> raft = new HashMap<>();
+        for (int partition = 0; partition < placed.partitions(); partition++) {
+            List<Integer> replicas = placed.replicas(partition);
+            if (replicas.contains(node)) {
+                List<Integer> up = replicas.stream().filter(this::runs).toList();
+                int leader = up.size() < 2 ? 0 : up.get(0);
+                raft.put(partition + ":leader", Integer.toString(leader));
+                raft.put(partition + ":role", leader == node ? "leader" : "follower");
+                raft.put(partition + ":standing", "voter");
+                raft.put(partition + ":caught_up", Boolean.toString(!behind.contains(node)));
+                raft.put(partition + ":bytes", Long.toString(partitionBytes));
+                for (int other : replicas) {
+                    if (leader == node && other != node) {
+                        raft.put(partition + ":lag_" + other, "0");
+                        raft.put(partition + ":sync_" + other, "replicate");
+                    }
+                }
+            }
+        }
+        Map<String, String> stats = Map.of(
+                "partitions", Integer.toString(ring.partitions()),
+                "cluster_version", Integer.toString(clusterVersion),
+                "memory_bytes", Long.toString(pods.get(node).memoryBytes() * 2 / 5));
+        return new NodeReport(
+                node,
+                "",
+                Optional.empty(),
+                stats,
+                raft,
+                Map.of(),
+                Optional.of(ring),
+                Optional.of(settings),
+                Optional.empty(),
+                Map.of());
+    }
+}
