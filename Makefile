@@ -143,7 +143,7 @@ test-long: ## Run the other tests: real nodes, client libraries, upgrades, brows
 	@bin/ringleader prepare || true
 	@src/lab/bin/tests.sh sh -c '$(LONG_$(PART))'
 
-lint: lint-java lint-scripts ## Run Error Prone, the format check and the linters of scripts
+lint: lint-java lint-scripts lint-chart ## Run Error Prone, the format check and the linters of scripts
 
 # Error Prone sees only what Maven compiles, and Maven keeps the classes of a build without checks. So delete these classes first.
 lint-java: ## Run only Error Prone and the format check
@@ -188,6 +188,12 @@ test-clients: build ## Test client libraries while nodes are killed, paused and 
 
 test-container: package ## Build the image, and start it as people start memcached (ENGINE=docker, podman or buildah; ONLY=regex)
 	@ONLY=$(call typed,ONLY) src/lab/container/run.py
+
+test-kubernetes: package ## Change a cluster of the chart under a real control plane, as root (TOOL=kubectl, KILL=1: kill the controller, CASES="install five")
+	@src/lab/kubernetes/run.sh src/lab/kubernetes/cases.sh $(CASES)
+
+lint-chart: ## Lint the Helm chart, and check the settings that it renders
+	@src/lab/kubernetes/lint.sh
 
 WORKLOAD ?= .*
 NEMESIS ?= .*

@@ -22,6 +22,7 @@ class Container:
     def __init__(self, pod: Sandbox, spec: Json) -> None:
         self.pod, self.spec, self.name = pod, spec, spec["name"]
         self.image = RIG / "images" / spec["image"].replace(":", "-")
+        self.log = LOGS / f"{pod.space}.{pod.spec.get('hostname', self.name)}"
         self.is_victim = self.name == "controller" and bool(os.environ.get("KILL"))
         self.process: Process | None = None
         self.enter: list[str] = []
@@ -77,14 +78,14 @@ class Container:
 
     def start(self) -> Process:
         pod, env = self.pod, self.environment()
-        words = self.spec.get("command", [self.spec["image"].split(":")[0]]) + self.spec.get("args", [])
+        words: list[str] = self.spec.get("command", [self.spec["image"].split(":")[0]]) + self.spec.get("args", [])
         command = [re.sub(r"\$\((\w+)\)", lambda found: env.get(found[1], found[0]), word) for word in words]
         with_env = ["/usr/bin/env", "-i"] + [f"{key}={value}" for key, value in env.items()]
         root = pod.home / f"root-{self.name}-{self.starts}"
         script = [f"hostname {pod.name}", *self.make_root(root),
                   f"exec chroot --userspec {USER}:{USER} {root} {shlex.join(with_env + command)}"]
         isolated = f"nsenter --net=/run/netns/{pod.net} unshare --mount --uts --pid --fork sh -ec".split()
-        with open(LOGS / f"{pod.space}.{pod.meta.get('labels', {}).get('statefulset.kubernetes.io/pod-name', self.name)}", "a") as log:
+        with open(self.log, "a") as log:
             process = subprocess.Popen(isolated + ["\n".join(script)], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         self.pid = ""
         while not self.pid and process.poll() is None:
@@ -100,7 +101,11 @@ class Container:
         return process
 
     def kill_later(self, process: Process) -> None:
-        time.sleep(random.uniform(2, 20))
+        """Waits for the first line in the log, so that the kills hit the steps of the controller, and not the start of Java."""
+        size = self.log.stat().st_size
+        while process.returncode is None and self.log.stat().st_size == size:
+            time.sleep(0.2)
+        time.sleep(random.uniform(0, 12))
         if process.returncode is None:
             self.stop(0)
 

@@ -69,7 +69,7 @@ pods: dict[str, Pod] = {}
 
 def on_pod(pod: Json, is_gone: bool) -> None:
     meta = pod["metadata"]
-    if pod["spec"].get("nodeName"):
+    if pod["spec"].get("nodeName", "").startswith("machine-"):
         if meta["uid"] not in pods:
             pods[meta["uid"]] = Pod(pod)
         pods[meta["uid"]].box.meta = meta
@@ -84,7 +84,7 @@ def on_claim(claim: Json, is_gone: bool) -> None:
         place = {"matchExpressions": [{"key": HOST, "operator": "In", "values": [machine]}]}
         api("POST", "/api/v1/persistentvolumes", {"metadata": {"name": meta["uid"]}, "spec": {
             "capacity": spec["resources"]["requests"], "accessModes": spec["accessModes"], "storageClassName": "local",
-            "local": {"path": "/unused"}, "claimRef": {key: meta[key] for key in ("name", "namespace", "uid")},
+            "local": {"path": "/data"}, "claimRef": {key: meta[key] for key in ("name", "namespace", "uid")},
             "nodeAffinity": {"required": {"nodeSelectorTerms": [place]}}}})
 
 

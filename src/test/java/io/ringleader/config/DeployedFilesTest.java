@@ -65,6 +65,9 @@ class DeployedFilesTest {
     void allNameTheReleaseThatIsBuilt() throws IOException {
         String version = found(Path.of("pom.xml"), "<version>([^<]+)");
         assertThat(found(KUBERNETES, "image: ringleader:(\\S+)")).isEqualTo(version);
+        assertThat(Path.of("deploy/helm/Chart.yaml"))
+                .content()
+                .contains("\nversion: " + version + "\nappVersion: " + version + "\n");
         assertThat(found(SIDECAR, "image: ringleader:(\\S+)")).isEqualTo(version);
         assertThat(found(Path.of("deploy/Containerfile"), "VERSION=(\\S+)")).isEqualTo(version);
         assertThat(found(Path.of("deploy/Containerfile"), "-t ringleader:(\\S+)"))
