@@ -143,7 +143,7 @@ test-long: ## Run the other tests: real nodes, client libraries, upgrades, brows
 	@bin/ringleader prepare || true
 	@src/lab/bin/tests.sh sh -c '$(LONG_$(PART))'
 
-lint: lint-java lint-scripts lint-chart ## Run Error Prone, the format check and the linters of scripts
+lint: lint-java lint-scripts lint-chart ## Run Error Prone, the format check and the linters of scripts and of the chart
 
 # Error Prone sees only what Maven compiles, and Maven keeps the classes of a build without checks. So delete these classes first.
 lint-java: ## Run only Error Prone and the format check

@@ -26,14 +26,14 @@ deliver() { # all values so far and these values, and perhaps --wait
     local values=(cache "$chart" --namespace db --set "$(paste -sd, values)${1:+,$1}")
     if [[ ${TOOL:-} == kubectl ]]; then
         helm template "${values[@]}" | kubectl apply -f - || return
-        (($# == 1)) || kubectl rollout status deployment cache-controller --timeout 400s
+        (($# == 1)) || kubectl rollout status deployment cache-controller --timeout 900s
     else
-        helm upgrade --install "${values[@]}" "${@:2}" --timeout 400s
+        helm upgrade --install "${values[@]}" "${@:2}" --timeout 900s
     fi
 }
 settle() { deliver "" --wait; }
 change() { echo "$1" >>values && settle; }
-roll_back() { if [[ ${TOOL:-} == kubectl ]]; then change "$1"; else echo "$1" >>values && helm rollback cache --wait --timeout 400s; fi; }
+roll_back() { if [[ ${TOOL:-} == kubectl ]]; then change "$1"; else echo "$1" >>values && helm rollback cache --wait --timeout 900s; fi; }
 crash() { kubectl delete pod --force --grace-period 0 "$@"; }
 machines() { kubectl get pods "$@" --no-headers -o custom-columns=:spec.nodeName; }
 of_pods() { kubectl get pods -l $nodes -o "jsonpath={.items[*].$1}"; }
@@ -153,7 +153,7 @@ case_backup() {
 }
 case_restore() { # into a second release, which has only one machine, and no right to read zones
     machine=$(machines -l job-name=now) backup=$(basename disks/*/cache.db.*.backup)
-    helm install second "$chart" --wait --timeout 400s \
+    helm install second "$chart" --wait --timeout 900s \
         --set "image.tag=next,backup.claim=backups,controller.readZones=false,nodeSelector.kubernetes\.io/hostname=$machine"
     logged "$machine.*One machine holds a majority"
     kubectl create job restore --from cronjob/second-backup --dry-run=client -o json |

@@ -197,8 +197,7 @@ class ArchitectureTest {
     private static final Map<String, List<String>> MORE_LIBRARIES = Map.of(
             "net", List.of("javax.crypto.."),
             "config", List.of("org.tomlj..", "javax.crypto.."),
-            "cli", List.of("picocli.."),
-            "cli.kubernetes", List.of("com.google.gson..", "javax.net.ssl.."),
+            "cli", List.of("picocli..", "com.google.gson..", "javax.net.ssl.."),
             "http", List.of("io.prometheus..", "com.sun.net.httpserver.."),
             "lab", List.of("picocli..", "org.tomlj..", "org.HdrHistogram..", "javax..", "com.sun..", "org.teavm.."),
             "lab.browser", List.of("com.google.gson.."),

@@ -41,9 +41,9 @@ final class Controller {
         try {
             Release.Secret secret = release.secret();
             Observed seen = observe(wanted, secret.file());
-            Step step = new NextStep(wanted, seen).choose();
+            Action step = new NextStep(wanted, seen).choose();
             take(step, wanted, seen.set(), secret);
-            return step instanceof Step.Done;
+            return step instanceof Action.Done;
         } catch (IOException | CommandFailedException e) {
             say(Level.WARN, "Trying again: " + e.getMessage());
             return false;
@@ -88,32 +88,32 @@ final class Controller {
         return reports;
     }
 
-    private void take(Step step, Wanted wanted, StatefulSet set, Release.Secret secret)
+    private void take(Action step, Wanted wanted, StatefulSet set, Release.Secret secret)
             throws IOException, InterruptedException {
-        if (step instanceof Step.Refuse refuse) {
+        if (step instanceof Action.Refuse refuse) {
             say(Level.ERROR, "Refused: " + refuse.reason());
-        } else if (step instanceof Step.Wait wait) {
+        } else if (step instanceof Action.Wait wait) {
             say(Level.INFO, "Waiting: " + wait.reason());
-        } else if (step instanceof Step.WriteFile write) {
+        } else if (step instanceof Action.WriteFile write) {
             release.writeFile(secret, write.file(), secret.file().isPresent() ? secret.peerSecret() : drawSecret());
             say(Level.INFO, "Wrote the file for nodes " + write.file().ring().nodeIds() + ".");
-        } else if (step instanceof Step.SetPods pods) {
+        } else if (step instanceof Action.SetPods pods) {
             release.setPods(set, pods.size(), pods.fileRevision());
             say(Level.INFO, "Asked for " + pods.size() + " pods with revision " + pods.fileRevision() + " of the file.");
-        } else if (step instanceof Step.Delete delete) {
+        } else if (step instanceof Action.Delete delete) {
             release.delete(delete.pod());
             say(Level.INFO, "Replacing " + release.names().pod(delete.pod().node()) + ", which has not started.");
-        } else if (step instanceof Step.Evict evict) {
+        } else if (step instanceof Action.Evict evict) {
             release.evict(evict.pod());
             say(Level.INFO, "Replacing " + release.names().pod(evict.pod().node()) + ".");
-        } else if (step instanceof Step.ApplyRing apply) {
+        } else if (step instanceof Action.ApplyRing apply) {
             client(wanted, secret).apply(apply.ring());
             say(Level.INFO, describe(apply.ring()));
-        } else if (step instanceof Step.ApplySettings apply) {
+        } else if (step instanceof Action.ApplySettings apply) {
             client(wanted, secret).apply(apply.order());
             say(Level.INFO, String.join(" ", apply.changes()));
         } else {
-            Step.Done done = (Step.Done) step;
+            Action.Done done = (Action.Done) step;
             String warning = done.warning().map(text -> " " + text).orElse("");
             say(warning.isEmpty() ? Level.INFO : Level.WARN, "Done: " + describe(done.ring()) + warning);
         }

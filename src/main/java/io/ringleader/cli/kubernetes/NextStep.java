@@ -20,34 +20,34 @@ import java.util.stream.IntStream;
 
 /** Chooses the next step of the controller. This is a pure function of what is wanted and what is observed. */
 record NextStep(Wanted wanted, Observed seen) {
-    Step choose() {
+    Action choose() {
         if (!seen.set().checksum().equals(wanted.checksum())) {
-            return new Step.Wait("The StatefulSet has other values than this controller. If this lasts, Kubernetes has"
+            return new Action.Wait("The StatefulSet has other values than this controller. If this lasts, Kubernetes has"
                     + " refused the StatefulSet. For example, the size and class of the storage are fixed.");
         }
-        return new Refusals(wanted, seen)
+        return new Objections(wanted, seen)
                 .first()
-                .<Step>map(Step.Refuse::new)
+                .<Action>map(Action.Refuse::new)
                 .orElseGet(() -> seen.file().map(this::maintain).orElseGet(this::install));
     }
 
     /** The pods wait for their file, so the first ring can have the zones of their machines. */
-    private Step install() {
+    private Action install() {
         return providePods(wanted.nodes(), NodeFile.FIRST_REVISION)
-                .or(() -> Zones.of(wanted, seen)
-                        .map(zones -> new Step.WriteFile(new NodeFile(
+                .or(() -> ZoneChoice.of(wanted, seen)
+                        .map(zones -> new Action.WriteFile(new NodeFile(
                                 wanted.settings(), NodeFile.FIRST_REVISION, wanted.ring(1, zones::zoneOf)))))
-                .orElseGet(() -> new Step.Wait("Not all pods have a machine yet."));
+                .orElseGet(() -> new Action.Wait("Not all pods have a machine yet."));
     }
 
-    private Step maintain(NodeFile file) {
+    private Action maintain(NodeFile file) {
         RingRecord listed = seen.ring().map(this::withAllPods).orElse(file.ring());
         NodeFile next = file.with(wanted.settings(), listed);
-        Step silence = new Step.Wait("No node knows the ring. " + String.join(" ", absences(listed.nodeIds())));
+        Action silence = new Action.Wait("No node knows the ring. " + String.join(" ", absences(listed.nodeIds())));
         if (listed.nodes().size() < wanted.config().replicas()) {
             return silence; // no node would start with this file
         } else if (!next.equals(file)) {
-            return new Step.WriteFile(next);
+            return new Action.WriteFile(next);
         }
         // Without a ring, nobody knows which pods are spare.
         int size = Math.max(
@@ -77,32 +77,32 @@ record NextStep(Wanted wanted, Observed seen) {
     }
 
     /** Also replaces the outdated pods that cannot start, so that corrected values heal a broken rollout. */
-    private Optional<Step> providePods(int size, long fileRevision) {
+    private Optional<Action> providePods(int size, long fileRevision) {
         if (seen.set().size() != size || seen.set().fileRevision() != fileRevision) {
-            return Optional.of(new Step.SetPods(size, fileRevision));
+            return Optional.of(new Action.SetPods(size, fileRevision));
         } else if (seen.set().podRevision().isEmpty()) {
-            return Optional.of(new Step.Wait("Kubernetes has not noticed the change of the StatefulSet yet."));
+            return Optional.of(new Action.Wait("Kubernetes has not noticed the change of the StatefulSet yet."));
         }
         // The probe alone does not decide. Suppose a node still copies one partition: other partitions may need its vote.
         return seen.outdated().stream()
                 .filter(pod -> pod.phase() == Phase.WAITING || pod.phase() == Phase.STARTING)
                 .filter(pod -> !seen.serves(pod.node()))
                 .findFirst()
-                .map(Step.Delete::new);
+                .map(Action.Delete::new);
     }
 
-    private Step change(RingRecord ring) {
+    private Action change(RingRecord ring) {
         List<String> absences = absences(wanted.config().ringRecord().nodeIds());
-        Optional<Zones> zones = Zones.of(wanted, seen);
+        Optional<ZoneChoice> zones = ZoneChoice.of(wanted, seen);
         if (!absences.isEmpty() || zones.isEmpty()) {
-            return new Step.Wait("Not all nodes are up. " + String.join(" ", absences));
+            return new Action.Wait("Not all nodes are up. " + String.join(" ", absences));
         }
         RingRecord next = wanted.ring(ring.version() + 1, zones.get()::zoneOf);
         if (!wanted.ring(ring.version(), node -> zoneIn(ring, node)).equals(ring)) {
             // This step does not wait for the replicas, so the user can cancel a change, or remove a dead node. If the
             // ring does not fit, the new pods may have the memory for it.
-            Step apply = apply(ring, next);
-            return apply instanceof Step.ApplyRing
+            Action apply = apply(ring, next);
+            return apply instanceof Action.ApplyRing
                     ? apply
                     : awaitReplicas(ring).or(this::replacePod).orElse(apply);
         }
@@ -113,12 +113,12 @@ record NextStep(Wanted wanted, Observed seen) {
                 .or(this::applySettings)
                 .orElseGet(() -> zones.get().isSafer(next, ring)
                         ? apply(ring, next)
-                        : new Step.Done(ring, zones.get().warning(ring)));
+                        : new Action.Done(ring, zones.get().warning(ring)));
     }
 
-    private Step apply(RingRecord ring, RingRecord next) {
+    private Action apply(RingRecord ring, RingRecord next) {
         List<String> problems = RingChange.of(ring, next, seen.reports()).problems();
-        return problems.isEmpty() ? new Step.ApplyRing(next) : new Step.Refuse(String.join(" ", problems));
+        return problems.isEmpty() ? new Action.ApplyRing(next) : new Action.Refuse(String.join(" ", problems));
     }
 
     /** Returns a sentence for each of these nodes that does not answer, or will stop soon. */
@@ -136,7 +136,7 @@ record NextStep(Wanted wanted, Observed seen) {
     }
 
     /** Waits until {@code ringleader status --upgrade} would let a node stop, and Kubernetes agrees. */
-    private Optional<Step> awaitReplicas(RingRecord ring) {
+    private Optional<Action> awaitReplicas(RingRecord ring) {
         List<NodeReport> reports = seen.reports().stream()
                 .filter(report -> ring.has(report.id()) || seen.serves(report.id()))
                 .toList();
@@ -155,31 +155,31 @@ record NextStep(Wanted wanted, Observed seen) {
                             ? "Not all replicas are healthy and in step. \"ringleader status\" says more."
                             : facts.moving().size() + " partitions are moving.");
         }
-        return reasons.isEmpty() ? Optional.empty() : Optional.of(new Step.Wait(String.join(" ", reasons)));
+        return reasons.isEmpty() ? Optional.empty() : Optional.of(new Action.Wait(String.join(" ", reasons)));
     }
 
     /** The disks of these pods stay. */
-    private Optional<Step> removeSparePods() {
+    private Optional<Action> removeSparePods() {
         if (seen.set().size() > wanted.nodes()) {
-            return Optional.of(new Step.SetPods(wanted.nodes(), seen.set().fileRevision()));
+            return Optional.of(new Action.SetPods(wanted.nodes(), seen.set().fileRevision()));
         }
         return seen.set().existing() > wanted.nodes()
-                ? Optional.of(new Step.Wait("The spare pods are terminating."))
+                ? Optional.of(new Action.Wait("The spare pods are terminating."))
                 : Optional.empty();
     }
 
-    private Optional<Step> replacePod() {
-        return seen.outdated().stream().max(Comparator.comparingInt(Pod::node)).map(Step.Evict::new);
+    private Optional<Action> replacePod() {
+        return seen.outdated().stream().max(Comparator.comparingInt(Pod::node)).map(Action.Evict::new);
     }
 
-    private Optional<Step> applySettings() {
+    private Optional<Action> applySettings() {
         Settings settings = wanted.config().settings();
         SettingsChange change = new SettingsChange(seen.reports());
         if (change.changesValues(settings)) {
-            return change.orderFor(settings).map(order -> new Step.ApplySettings(order, change.describe(settings)));
+            return change.orderFor(settings).map(order -> new Action.ApplySettings(order, change.describe(settings)));
         }
         return change.hasArrived(settings) && !change.isInTransition()
                 ? Optional.empty()
-                : Optional.of(new Step.Wait("The settings have not reached all nodes yet."));
+                : Optional.of(new Action.Wait("The settings have not reached all nodes yet."));
     }
 }

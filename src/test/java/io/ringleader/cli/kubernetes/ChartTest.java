@@ -36,7 +36,7 @@ class ChartTest {
         assertThat(world.settle()).asString().contains("in one step");
         for (String settings : List.of(required + "\ncluster.allow_unauthenticated_clients = true", required)) {
             world.want(3, settings);
-            assertThat(world.settle()).isInstanceOf(Step.Done.class);
+            assertThat(world.settle()).isInstanceOf(Action.Done.class);
         }
     }
 

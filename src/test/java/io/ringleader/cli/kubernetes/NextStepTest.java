@@ -60,7 +60,7 @@ class NextStepTest {
         world.revive();
         world.image = "last";
         world.want(3 + random.nextInt(4), PROTECTED);
-        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
         assertThat(world.pods.values())
                 .hasSize(world.wanted.nodes())
                 .allMatch(pod -> pod.revision().startsWith("last"));
@@ -91,7 +91,7 @@ class NextStepTest {
         world.advancePods();
         world.image = "second";
         mistake.make.accept(world);
-        assertThat(world.settle()).isInstanceOf(Step.Refuse.class).asString().contains(mistake.reason);
+        assertThat(world.settle()).isInstanceOf(Action.Refuse.class).asString().contains(mistake.reason);
         assertThat(world.writes).isEmpty();
     }
 
@@ -134,7 +134,7 @@ class NextStepTest {
     private static void reschedule(World world, IntFunction<Machine> scheduler) {
         world.scheduler = scheduler;
         world.pods.clear();
-        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
     }
 
     @Example
@@ -149,7 +149,7 @@ class NextStepTest {
         World world = new World().install(3);
         world.partitionBytes = 200 * World.MIB;
         world.want(3, World.SETTINGS);
-        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
         assertThat(world.writes).isEmpty();
     }
 
@@ -157,7 +157,7 @@ class NextStepTest {
     void lessMemoryIsAcceptedIfTheItemsFit() {
         World world = new World().install(3);
         world.memoryBytes = 256 * World.MIB;
-        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
     }
 
     @Example
@@ -168,17 +168,17 @@ class NextStepTest {
         assertThat(world.settle()).asString().contains("writes would fail");
         assertThat(world.writes).isEmpty();
         world.memoryBytes *= 2;
-        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
     }
 
     @Example
     void aBrokenRolloutStopsAtItsFirstPodAndCorrectedValuesHealIt() {
         World world = new World().install(3);
         world.image = World.BROKEN;
-        assertThat(world.settle()).isInstanceOf(Step.Wait.class);
+        assertThat(world.settle()).isInstanceOf(Action.Wait.class);
         world.image = "first";
-        assertThat(world.settle()).isInstanceOf(Step.Done.class);
-        assertThat(world.writes).hasExactlyElementsOfTypes(Step.Evict.class, Step.Delete.class);
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
+        assertThat(world.writes).hasExactlyElementsOfTypes(Action.Evict.class, Action.Delete.class);
     }
 
     @Example
@@ -186,7 +186,7 @@ class NextStepTest {
         World world = new World().install(4);
         world.dead.add(4);
         world.want(3, PROTECTED);
-        assertThat(world.settle()).isInstanceOf(Step.Done.class);
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
     }
 
     @Example
@@ -195,6 +195,6 @@ class NextStepTest {
         Wanted earlier = world.wanted;
         world.image = "second";
         world.want(5, PROTECTED);
-        assertThat(new NextStep(earlier, world.observe()).choose()).isInstanceOf(Step.Wait.class);
+        assertThat(new NextStep(earlier, world.observe()).choose()).isInstanceOf(Action.Wait.class);
     }
 }

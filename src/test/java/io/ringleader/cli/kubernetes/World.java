@@ -39,7 +39,7 @@ final class World {
     /** These nodes serve, but are not caught up. */
     final Set<Integer> behind = new HashSet<>();
 
-    final List<Step> writes = new ArrayList<>();
+    final List<Action> writes = new ArrayList<>();
     IntFunction<Machine> scheduler = node -> new Machine("machine-" + node % 3, "zone-" + node % 3);
     Optional<NodeFile> file = Optional.empty();
     ClusterSettings settings = ClusterSettings.NONE;
@@ -60,7 +60,7 @@ final class World {
 
     World install(int nodes) {
         want(nodes, SETTINGS);
-        assertThat(settle()).isInstanceOf(Step.Done.class);
+        assertThat(settle()).isInstanceOf(Action.Done.class);
         writes.clear();
         return this;
     }
@@ -70,10 +70,10 @@ final class World {
     }
 
     /** Lets time pass until the controller is done or refuses, or for a long time. Returns its last step. */
-    Step settle() {
+    Action settle() {
         for (int round = 0; true; round++) {
-            Step step = step();
-            if (step instanceof Step.Done || step instanceof Step.Refuse || round == 80) {
+            Action step = step();
+            if (step instanceof Action.Done || step instanceof Action.Refuse || round == 80) {
                 return step;
             }
             advancePods();
@@ -81,10 +81,10 @@ final class World {
         }
     }
 
-    Step step() {
+    Action step() {
         Observed seen = observe();
-        Step step = new NextStep(wanted, seen).choose();
-        if (step instanceof Step.Evict) {
+        Action step = new NextStep(wanted, seen).choose();
+        if (step instanceof Action.Evict) {
             assertThat(ring.nodeIds()).as("in step").allMatch(node -> serves(node) && !behind.contains(node));
             assertThat(isPlaced()).as("no replica moves").isTrue();
         }
@@ -93,25 +93,25 @@ final class World {
     }
 
     /** Ignores a step whose object has changed since the observation, as Kubernetes and the nodes do. */
-    void take(Step step, Observed seen) {
-        if (step instanceof Step.WriteFile write && file.equals(seen.file())) {
+    void take(Action step, Observed seen) {
+        if (step instanceof Action.WriteFile write && file.equals(seen.file())) {
             assertThat(write.file().parse()).as("a valid file").isPresent();
             file = Optional.of(write.file());
-        } else if (step instanceof Step.SetPods set && seen.set().version().equals("v" + setVersion)) {
+        } else if (step instanceof Action.SetPods set && seen.set().version().equals("v" + setVersion)) {
             assertThat(placed == null ? List.<Integer>of() : placed.nodes())
                     .as("each node with data keeps its pod")
                     .allMatch(node -> node <= set.size() || placed.replicaCount(node) == 0);
             size = set.size();
             fileRevision = set.fileRevision();
             setVersion++;
-        } else if (step instanceof Step.Delete delete && pods.containsValue(delete.pod())) {
+        } else if (step instanceof Action.Delete delete && pods.containsValue(delete.pod())) {
             assertThat(serves(delete.pod().node())).as("a deleted node serves").isFalse();
             enter(delete.pod().node(), Phase.TERMINATING);
-        } else if (step instanceof Step.Evict evict && pods.containsValue(evict.pod()) && hasBudget()) {
+        } else if (step instanceof Action.Evict evict && pods.containsValue(evict.pod()) && hasBudget()) {
             enter(evict.pod().node(), Phase.TERMINATING);
-        } else if (step instanceof Step.ApplyRing apply && apply.ring().version() == ring.version() + 1) {
+        } else if (step instanceof Action.ApplyRing apply && apply.ring().version() == ring.version() + 1) {
             ring = apply.ring();
-        } else if (step instanceof Step.ApplySettings apply && apply.order().replaced() == settings.version()) {
+        } else if (step instanceof Action.ApplySettings apply && apply.order().replaced() == settings.version()) {
             settings = settings.applied(apply.order().wanted()).completed();
         } else {
             return;

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** Finds the reasons to leave a cluster alone until the user has corrected something. */
-record Refusals(Wanted wanted, Observed seen) {
+record Objections(Wanted wanted, Observed seen) {
     private static final long MIB = 1 << 20;
     private static final long MEMORY_MIN_BYTES = 256 * MIB;
     private static final int REPLICAS_MIN = 3;
@@ -24,7 +24,7 @@ record Refusals(Wanted wanted, Observed seen) {
             return Optional.of(String.join(" ", wanted.mistakes()));
         } else if (wanted.config().replicas() < REPLICAS_MIN) {
             return Optional.of("cluster.replicas must be at least 3, or no node could restart without an outage.");
-        } else if (seen.file().isEmpty() && seen.pods().stream().anyMatch(Refusals::runs)) {
+        } else if (seen.file().isEmpty() && seen.pods().stream().anyMatch(Objections::runs)) {
             return Optional.of("Nodes run, but their Secret is empty, and a new secret would split the cluster."
                     + " Restore the Secret, or delete the pods of all nodes.");
         }
@@ -91,7 +91,7 @@ record Refusals(Wanted wanted, Observed seen) {
     /** Returns the room for the items of the fullest node, now or in the wanted ring, and for a copy of a partition. */
     private long neededBytes(RingRecord inForce) {
         long[] sizes = Moves.partitionBytes(inForce.partitions(), seen.reports());
-        RingRecord next = Zones.of(wanted, seen)
+        RingRecord next = ZoneChoice.of(wanted, seen)
                 .map(zones -> wanted.ring(inForce.version(), zones::zoneOf))
                 .orElse(inForce);
         long itemBytes = RingPlan.of(inForce.ring(), next.ring()).holdings(sizes).stream()

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  *
  * @param machines where the pod of each wanted node is
  */
-record Zones(Map<Integer, Machine> machines) {
+record ZoneChoice(Map<Integer, Machine> machines) {
     private static final int ZONES_MIN = 3;
     private static final int NAME_MAX_LENGTH = 64;
 
@@ -31,14 +31,14 @@ record Zones(Map<Integer, Machine> machines) {
     }
 
     /** Returns nothing until the pods of all wanted nodes have machines. */
-    static Optional<Zones> of(Wanted wanted, Observed seen) {
+    static Optional<ZoneChoice> of(Wanted wanted, Observed seen) {
         Map<Integer, Machine> machines = new TreeMap<>();
         for (Pod pod : seen.pods()) {
             if (pod.node() <= wanted.nodes() && pod.phase() != Phase.TERMINATING) {
                 pod.machine().ifPresent(machine -> machines.put(pod.node(), machine));
             }
         }
-        return machines.size() == wanted.nodes() ? Optional.of(new Zones(machines)) : Optional.empty();
+        return machines.size() == wanted.nodes() ? Optional.of(new ZoneChoice(machines)) : Optional.empty();
     }
 
     /** Returns the zone of the node's machine if the machines are in three zones, and otherwise its name. */

@@ -10,26 +10,26 @@ import java.util.Optional;
  * All that the controller can do. Each step is at most one write, which fails if its object has changed since the
  * observation. So the controller may be killed at any time, or run twice.
  */
-sealed interface Step {
+sealed interface Action {
     /** The user must correct something. */
-    record Refuse(String reason) implements Step {}
+    record Refuse(String reason) implements Action {}
 
-    record Wait(String reason) implements Step {}
+    record Wait(String reason) implements Action {}
 
-    record WriteFile(NodeFile file) implements Step {}
+    record WriteFile(NodeFile file) implements Action {}
 
     /** Changes the StatefulSet. Another revision makes all pods outdated, but ends none. */
-    record SetPods(int size, long fileRevision) implements Step {}
+    record SetPods(int size, long fileRevision) implements Action {}
 
     /** Deletes a pod that does not serve. The disruption budget might never allow its eviction. */
-    record Delete(Pod pod) implements Step {}
+    record Delete(Pod pod) implements Action {}
 
     /** Ends a pod if the disruption budget agrees. So two controllers, or a drain, do not stop two nodes at once. */
-    record Evict(Pod pod) implements Step {}
+    record Evict(Pod pod) implements Action {}
 
-    record ApplyRing(RingRecord ring) implements Step {}
+    record ApplyRing(RingRecord ring) implements Action {}
 
-    record ApplySettings(SettingsOrder order, List<String> changes) implements Step {}
+    record ApplySettings(SettingsOrder order, List<String> changes) implements Action {}
 
-    record Done(RingRecord ring, Optional<String> warning) implements Step {}
+    record Done(RingRecord ring, Optional<String> warning) implements Action {}
 }
