@@ -100,7 +100,8 @@ class ClusterTransactionsTest {
                     .filter(node -> !dead.contains(node)
                             && !cluster.config().buildRing().replicas(other).contains(node))
                     .toList();
-            coordinator = alive.isEmpty() ? cluster.config().buildRing().replicas(0).get(0) : alive.get(0);
+            coordinator =
+                    alive.isEmpty() ? cluster.config().buildRing().replicas(0).get(0) : alive.get(0);
             asking = cluster.nodes().stream()
                     .filter(node -> node != coordinator && !dead.contains(node))
                     .findFirst()
@@ -161,7 +162,8 @@ class ClusterTransactionsTest {
         half.cluster.client(half.coordinator).send(transaction, any -> {});
         half.cluster.runMillis(100);
         half.cluster.crash(half.coordinator);
-        List<TextClient> waiters = deletes.stream().map(each -> half.cluster.client(half.asking)).toList();
+        List<TextClient> waiters =
+                deletes.stream().map(each -> half.cluster.client(half.asking)).toList();
         IntStream.range(0, deletes.size()).forEach(i -> waiters.get(i).send(deletes.get(i), any -> {}));
         half.cluster.runMillis(2);
         long beganNanos = half.cluster.world().monotonicNanos();

@@ -617,7 +617,8 @@ class ConnectedMajorityTest {
                 options.partitions = 1;
             });
             int leader = cluster.leaderOf(0);
-            List<Integer> followers = new ArrayList<>(cluster.config().buildRing().replicas(0));
+            List<Integer> followers =
+                    new ArrayList<>(cluster.config().buildRing().replicas(0));
             followers.removeAll(List.of(leader));
             int follower = followers.get(layout % 2);
             List<Integer> far = new ArrayList<>(cluster.nodes());

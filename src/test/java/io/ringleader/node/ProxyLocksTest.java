@@ -45,7 +45,12 @@ class ProxyLocksTest {
     }
 
     private boolean isLocked() {
-        return cluster.probe(cluster.leaderOf(first)).store().stores().get(first).lockedKeys() > 0;
+        return cluster.probe(cluster.leaderOf(first))
+                        .store()
+                        .stores()
+                        .get(first)
+                        .lockedKeys()
+                > 0;
     }
 
     private void lockThrough(SimProxy proxy) {

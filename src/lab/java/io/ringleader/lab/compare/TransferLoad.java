@@ -95,7 +95,8 @@ final class TransferLoad {
         Optional<List<Account>> read = Optional.of(bank.read(List.of(source, target)));
         while (read.isPresent()) {
             if (nanoClock.getAsLong() - deadlineNanos > 0) {
-                throw new IOException("It is still refused " + ZonedCluster.PATIENCE.toSeconds() + " s after the turn.");
+                throw new IOException(
+                        "It is still refused " + ZonedCluster.PATIENCE.toSeconds() + " s after the turn.");
             }
             List<Account> pair = read.get();
             read = bank.writeOrReread(List.of(pair.get(0).plus(-1), pair.get(1).plus(1)));

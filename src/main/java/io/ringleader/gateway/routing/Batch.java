@@ -155,7 +155,8 @@ final class Batch {
     /** Returns a sealed batch of these commands. */
     static Batch of(PartitionQueue queue, List<Command> commands, RouterSettings settings) {
         Batch batch = new Batch(queue);
-        int length = queue.headerBytes() + commands.stream().mapToInt(each -> each.bytes.length).sum();
+        int length = queue.headerBytes()
+                + commands.stream().mapToInt(each -> each.bytes.length).sum();
         ByteWriter out = new ByteWriter(length);
         if (queue.write) {
             CommandBatch.begin(out);
@@ -542,7 +543,8 @@ final class Batch {
             int start = cursor.position();
             cursor.next();
             if (isTaken.test(waiting[i])) {
-                taken.add(new Command(waiting[i], Arrays.copyOfRange(bytes, start, cursor.position()), Command.NO_PAUSE));
+                taken.add(
+                        new Command(waiting[i], Arrays.copyOfRange(bytes, start, cursor.position()), Command.NO_PAUSE));
             } else {
                 keptBytes.putBytes(bytes, start, cursor.position() - start);
                 resultBytes += waiting[i].resultBytes;

@@ -44,7 +44,9 @@ final class BatchFailures {
     /** Fails the deferred commands that have timed out between two tries. */
     void expireDeferred(PartitionQueue queue, long nowNanos, String reason) {
         for (Batch.Command late : queue.deferred.takeLate(nowNanos, settings)) {
-            failAll(Batch.of(queue, List.of(late), settings), "earlier commands for it are still waiting (" + reason + ")");
+            failAll(
+                    Batch.of(queue, List.of(late), settings),
+                    "earlier commands for it are still waiting (" + reason + ")");
         }
     }
 

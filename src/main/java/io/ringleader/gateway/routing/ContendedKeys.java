@@ -56,7 +56,9 @@ final class ContendedKeys {
     /** Forgets old keys. A stuck key stays for as long as its commands may wait for their turn. */
     void forgetOld(long nowNanos, RouterSettings settings) {
         long stuckNanos = settings.commandTimeoutNanos();
-        oldestFirst.values().removeIf(stop -> nowNanos - stop.lastNanos > (stop.isStuck ? stuckNanos : REMEMBERED_NANOS));
+        oldestFirst
+                .values()
+                .removeIf(stop -> nowNanos - stop.lastNanos > (stop.isStuck ? stuckNanos : REMEMBERED_NANOS));
     }
 
     boolean isEmpty() {

@@ -219,7 +219,9 @@ final class DeferredCommands {
 
     private Set<ResultHandler> clientsInFlight() {
         Set<ResultHandler> found = new HashSet<>();
-        queue.inFlight.stream().filter(batch -> batch.isDeferred).forEach(batch -> found.addAll(batch.waitingHandlers()));
+        queue.inFlight.stream()
+                .filter(batch -> batch.isDeferred)
+                .forEach(batch -> found.addAll(batch.waitingHandlers()));
         return found;
     }
 
@@ -295,7 +297,8 @@ final class DeferredCommands {
             }
             return isEmpty()
                     || (PartitionQueue.fits(chosen.size() + 1, commands, results, settings)
-                            && Math.abs(next.askedNanos() - chosen.get(0).askedNanos()) < settings.commandTimeoutNanos() / 4);
+                            && Math.abs(next.askedNanos() - chosen.get(0).askedNanos())
+                                    < settings.commandTimeoutNanos() / 4);
         }
 
         private long valueBytesOf(Command command) {

@@ -200,7 +200,9 @@ final class PartitionQueue {
     private Batch takeEmpty(Clock clock, RouterSettings settings) {
         boolean isAnyWaiting = isGathering() || !sealed.isEmpty();
         int channels = channelsToClear & (isAnyWaiting ? ~1 : ~0); // the next batch will take channel 0
-        return channels == 0 ? null : Batch.empty(this, Integer.numberOfTrailingZeros(channels), clock.monotonicNanos(), settings);
+        return channels == 0
+                ? null
+                : Batch.empty(this, Integer.numberOfTrailingZeros(channels), clock.monotonicNanos(), settings);
     }
 
     /** Returns the lowest channel that no batch in flight uses. */
@@ -447,7 +449,8 @@ final class PartitionQueue {
      * more: without another batch, each replica would keep a copy of all these values.
      */
     void freeLargeResults(Batch batch, int resultBytes, RouterSettings settings) {
-        if (resultBytes > settings.rememberedBytes() || (batch.channel > 0 && resultBytes > settings.joiningMaxBytes())) {
+        if (resultBytes > settings.rememberedBytes()
+                || (batch.channel > 0 && resultBytes > settings.joiningMaxBytes())) {
             clearChannel(batch.channel);
         }
     }

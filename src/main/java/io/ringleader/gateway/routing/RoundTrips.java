@@ -39,6 +39,7 @@ final class RoundTrips {
     /** Returns how long a read waits for a follower of this leader; the longest wait if the leader has served nothing yet. */
     long followerWaitNanos(int leader, boolean mayMeetLock) {
         long roundTripNanos = averageNanos.getOrDefault(leader, waitMaxNanos);
-        return Math.min(waitMaxNanos, ROUND_TRIPS_OF_FOLLOWER * roundTripNanos + MARGIN_NANOS + (mayMeetLock ? LOCK_NANOS : 0));
+        return Math.min(
+                waitMaxNanos, ROUND_TRIPS_OF_FOLLOWER * roundTripNanos + MARGIN_NANOS + (mayMeetLock ? LOCK_NANOS : 0));
     }
 }

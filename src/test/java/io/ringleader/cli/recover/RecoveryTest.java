@@ -197,7 +197,8 @@ class RecoveryTest {
         start(5, 3);
         lose(1, 2);
         List<Integer> lost = IntStream.range(0, 8)
-                .filter(partition -> cluster.config().buildRing().replicas(partition).containsAll(List.of(1, 2)))
+                .filter(partition ->
+                        cluster.config().buildRing().replicas(partition).containsAll(List.of(1, 2)))
                 .boxed()
                 .toList();
 
