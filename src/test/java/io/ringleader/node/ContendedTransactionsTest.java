@@ -60,6 +60,24 @@ class ContendedTransactionsTest {
     }
 
     @Test
+    void aTransactionThatOnlyChecksTheHotKeyGetsItsAnswer() {
+        TextClient client = atNewProxy();
+        writeWithoutBreak(atNewProxy(), new ArrayList<>());
+        cluster.runMillis(200);
+        assertThat(client.ask(Bank.transaction("check " + a + " 0", "delete " + cluster.keyOf(0, 1))))
+                .isEqualTo("NOT_STORED");
+    }
+
+    @Test
+    void aPausedTransactionDoesNotFloodTheLog() {
+        TextClient client = cluster.client(1);
+        client.ask("backup hold 1 4000");
+        client.ask(setsBoth);
+        assertThat(Long.parseLong(cluster.stats(1, "stats transactions").get("attempts")))
+                .isLessThan(130);
+    }
+
+    @Test
     void aClientWithoutRivalsNeverYields() {
         TextClient client = atNewProxy();
         for (int i = 0; i < 30; i++) {

@@ -317,7 +317,7 @@ public final class Router {
             if (batch.commandCount() > 0 && dispatched.endsWithOldLock()) {
                 queue.clearChannel(batch.channel); // the next key may be locked, too
             } else if (batch.commandCount() > 0 && !wasSentEmpty) {
-                batch.handler().onStopped(queue.write, batch.slot());
+                batch.reportStop();
                 queue.deferred.onStopped(batch, dispatched.count(), clock.monotonicNanos());
             }
             queue.stepAside(batch, dispatched.refused(), settings);

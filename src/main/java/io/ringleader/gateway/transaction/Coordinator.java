@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -112,6 +113,9 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
     /** After a streak, the keys stay free for one round trip and this time, because rivals pause between attempts. */
     private static final long RETRY_NANOS = 3 * Clock.NANOS_PER_MILLI;
+
+    /** After a transaction has insisted, this gateway expects many rivals for 1 / CROWDED_SHARE of the timeout. */
+    private static final int CROWDED_SHARE = 5;
 
     /** The search for an older rival looks at this many transactions, to save processor time. */
     private static final int OLDER_RIVALS_MAX = 16;
@@ -235,6 +239,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
     private final Ticker ticker;
     private long lastFinishedNanos;
+    /** See {@link PrepareOrder#next}. */
+    private long crowdedUntilNanos = Long.MIN_VALUE;
 
     private long done;
     private long refused;
@@ -358,7 +364,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
                 id,
                 transaction.plan,
                 takenBytes,
-                transaction.order.next(router.status::isSilent),
+                transaction.order.next(router.status::isSilent, clock.monotonicNanos() < crowdedUntilNanos),
                 this,
                 () -> conclude(transaction, id),
                 clock.monotonicNanos());
@@ -522,7 +528,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     }
 
     private void attemptUnlessStale(Transaction transaction, List<Key> doubted) {
-        recheck(transaction, doubted, false, () -> attemptIfInTime(transaction));
+        recheck(transaction, doubted, reads -> reads.begin(key -> false), () -> attemptIfInTime(transaction));
     }
 
     /** Begins another attempt after a short pause, and perhaps after a {@link Recheck}. */
@@ -535,7 +541,12 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         transaction.order.onDead(dead, nowNanos - dead.beganNanos >= voteWaitMaxNanos);
         transaction.attempt = null;
         transaction.place.onBusy();
-        if (rivalry.insists()) {
+        List<Key> stale = dead.staleKey().stream().toList();
+        if (!stale.isEmpty()) {
+            // The attempt could not hold its name until the vote NO, for example because that vote was slow.
+            recheck(transaction, stale, Recheck::beginAfterRefusal, () -> pause(transaction, List.of()));
+        } else if (rivalry.insists()) {
+            crowdedUntilNanos = nowNanos + settings.timeoutNanos / CROWDED_SHARE;
             loop.schedule(rivalry.shiftNanos(random), () -> insist(transaction, dead.busyKeys()));
         } else if (dead.isOfOnePartition()) {
             pause(transaction, List.of()); // its attempts lock nothing
@@ -546,7 +557,10 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
     /** The reads end when the keys become free, so the pauses of all insisting rivals begin at the same moment. */
     private void insist(Transaction transaction, List<Key> keys) {
-        recheck(transaction, keys, !hasOlderRivalHere(transaction), () -> pause(transaction, List.of()));
+        boolean isFirst = !hasOlderRivalHere(transaction);
+        Predicate<Key> reserves = key ->
+                isFirst && (transaction.rivalry.reservesChecks() || transaction.plan.changed.contains(key.hash()));
+        recheck(transaction, keys, reads -> reads.begin(reserves), () -> pause(transaction, List.of()));
     }
 
     /** @param doubted the keys to read between the pause and the next attempt */
@@ -564,7 +578,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     }
 
     /** Reads the keys, and refuses the transaction if a rival has changed a version that it needs. */
-    private void recheck(Transaction transaction, List<Key> keys, boolean insists, Runnable otherwise) {
+    private void recheck(Transaction transaction, List<Key> keys, Consumer<Recheck> begin, Runnable otherwise) {
         if (keys.isEmpty() || transaction.client == null) {
             otherwise.run();
             return;
@@ -583,7 +597,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
                 otherwise.run();
             }
         });
-        transaction.recheck.begin(insists);
+        begin.accept(transaction.recheck);
     }
 
     /** Begins an attempt, unless the time is nearly up, for example because of a SIGSTOP. */

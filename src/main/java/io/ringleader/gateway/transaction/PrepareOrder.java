@@ -41,13 +41,17 @@ final class PrepareOrder {
     /** @param wasTooSlow whether the votes took longer than any attempt may wait */
     void onDead(TransactionAttempt dead, boolean wasTooSlow) {
         dead.busy().forEach(contended::set);
-        slow = wasTooSlow ? dead.late() : NONE;
+        slow = wasTooSlow && dead.refusedKey() == null ? dead.late() : NONE;
         hasLockedInVain |= dead.hasLocked() && dead.busy().findAny().isPresent();
         attempt++;
     }
 
-    /** Returns groups of partitions. The attempt asks one group after the other, and no partition twice. */
-    List<int[]> next(IntPredicate isSilent) {
+    /**
+     * Returns groups of partitions. The attempt asks one group after the other, and no partition twice.
+     *
+     * @param isCrowded whether a transaction of this gateway has recently had to insist on its turn
+     */
+    List<int[]> next(IntPredicate isSilent, boolean isCrowded) {
         int[] partitions = plan.partitions();
         if (partitions.length == 1) {
             return List.of(partitions);
@@ -56,16 +60,16 @@ final class PrepareOrder {
             return List.of(slow, partitions);
         }
         int[] silent = Arrays.stream(partitions).filter(isSilent).toArray();
-        return silent.length > 0 || isOrderly() ? oneByOne(silent) : List.of(partitions);
+        return silent.length > 0 || isOrderly(isCrowded) ? oneByOne(silent) : List.of(partitions);
     }
 
     /**
-     * A transaction with few participants becomes orderly earlier, because that costs it few round trips. But a transaction
-     * that expects versions stays fast, because any commit of a rival would refuse it.
+     * In a crowd, a transaction with few participants becomes orderly earlier, because its useless locks would defeat older
+     * rivals. But a transaction that expects versions stays fast, because any commit of a rival would refuse it.
      */
-    private boolean isOrderly() {
+    private boolean isOrderly(boolean isCrowded) {
         int from = Marks.size("first orderly attempt", 1, ORDERLY_FROM);
-        boolean isEarly = plan.versioned.isEmpty() && attempt >= plan.partitions().length;
+        boolean isEarly = isCrowded && plan.versioned.isEmpty() && attempt >= plan.partitions().length;
         return (attempt >= from || isEarly) && (hasLockedInVain || from == 1);
     }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Reads the keys for which a transaction has a rival. Unlike a PREPARE, a read waits for the rival's lock, and locks
@@ -35,8 +36,9 @@ final class Recheck implements ResultHandler {
      * @param stale a key for which the transaction must be refused
      * @param versions the cas ids of the keys that were read; 0 for a missing item
      * @param wereFree whether each key was read, and no read is known to have met a lock
+     * @param hasReserved whether a read through the log has met a lock
      */
-    record Finding(Optional<Key> stale, Map<Key, Long> versions, boolean wereFree) {}
+    record Finding(Optional<Key> stale, Map<Key, Long> versions, boolean wereFree, boolean hasReserved) {}
 
     private record Read(byte[] key, long keyHash) implements Encodable {
         @Override
@@ -72,19 +74,25 @@ final class Recheck implements ResultHandler {
     }
 
     /**
-     * @param insists whether to send each read through the log, too. There the read changes nothing, but it waits for the
+     * @param reserves whether to send the read of a key through the log, too. There the read changes nothing, but it waits for the
      *     lock like a plain write, so the partition refuses the rival's next transaction. Suppose each PREPARE of the rival
      *     follows directly behind its previous COMMIT: otherwise the key would never be free for long enough
      */
-    void begin(boolean insists) {
+    void begin(Predicate<Key> reserves) {
         for (int i = 0; i < keys.size(); i++) {
-            if (insists && tryToAsk(keys.get(i), true, i)) {
+            if (reserves.test(keys.get(i)) && tryToAsk(keys.get(i), true, i)) {
                 Marks.reached("a transaction insists on its turn");
                 reserving.set(keys.get(i).partition());
             }
             missingReads += tryToAsk(keys.get(i), false, i) ? 1 : 0;
         }
         endIfDue();
+    }
+
+    /** Reads only the name, because a vote has already shown that the first key has another cas id. */
+    void beginAfterRefusal() {
+        changed = Optional.of(keys.get(0));
+        refuseUnlessRepeated();
     }
 
     /**
@@ -186,7 +194,7 @@ final class Recheck implements ResultHandler {
         then = null;
         plan = null;
         if (once != null) {
-            once.accept(new Finding(stale, versions, !hasReserved && versions.size() == keys.size()));
+            once.accept(new Finding(stale, versions, !hasReserved && versions.size() == keys.size(), hasReserved));
         }
     }
 }

@@ -24,6 +24,8 @@ final class Rivalry {
     /** Within this time, a gateway with several clients of the key ends its streak by itself. */
     private static final long TURN_MIN_NANOS = 3 * KeyQueues.STREAK_NANOS;
 
+    private static final int VAIN_TRIES_MAX = 3;
+
     // Shares of the timeout
     private static final double RECHECK_MAX = 0.1;
     private static final double TURN_MAX = 0.2;
@@ -56,21 +58,22 @@ final class Rivalry {
     private boolean hasSeenRival;
     /** How many more rechecks have found all keys free than have not. */
     private int freeLead;
-    /** Whether the last recheck has found all keys free. */
-    private boolean wereFree;
+    /** How often in a row the transaction has insisted without reserving a key. */
+    private int vainTries;
 
     Rivalry(long beganNanos, long timeoutNanos) {
         this.beganNanos = beganNanos;
         this.timeoutNanos = timeoutNanos;
+        turnBeganNanos = beganNanos;
     }
 
     void onLost(long attemptBeganNanos, long nowNanos) {
         roundNanos = Math.min(roundNanos, nowNanos - attemptBeganNanos);
-        if (++losses == 1) {
-            turnBeganNanos = attemptBeganNanos;
-        }
+        losses++;
         double turnNanos = Math.min(TURN_MAX * timeoutNanos, Math.max(TURN_MIN_NANOS, TURN_ROUNDS * roundNanos));
-        insists = losses > 1 && (isOld(nowNanos) || nowNanos - turnBeganNanos >= turnNanos);
+        // If rounds are short, insisting costs little. So the transaction goes on as long as it meets locks.
+        boolean goesOn = insists && TURN_ROUNDS * roundNanos < TURN_MIN_NANOS && vainTries < VAIN_TRIES_MAX;
+        insists = losses > 1 && (goesOn || isOld(nowNanos) || nowNanos - turnBeganNanos >= turnNanos);
         if (insists) {
             turnBeganNanos = nowNanos;
         }
@@ -85,6 +88,14 @@ final class Rivalry {
         return insists;
     }
 
+    /**
+     * Returns whether the transaction also reserves the keys that it only checks. That keeps other checks of these keys
+     * out, so it does so only after the changed keys were free.
+     */
+    boolean reservesChecks() {
+        return vainTries > 0;
+    }
+
     boolean isOld(long nowNanos) {
         return nowNanos - beganNanos >= OLD * timeoutNanos;
     }
@@ -96,10 +107,12 @@ final class Rivalry {
 
     /**
      * Returns how long the transaction waits before it insists. Only a locked key can be reserved. Suppose a rival leaves
-     * the key free in every third round: without a random shift, each try might hit that round.
+     * the key free in every third round: without a random shift, each try might hit that round. The shift grows, because
+     * insisting does not help against a hold or a full partition.
      */
     long shiftNanos(RandomGenerator random) {
-        return wereFree ? (long) (random.nextDouble() * limitedRoundNanos()) : 0;
+        double mostNanos = Math.max(limitedRoundNanos(), BACKOFF_MIN_NANOS << Math.min(vainTries, DOUBLINGS_MAX));
+        return vainTries == 0 ? 0 : (long) (random.nextDouble() * mostNanos);
     }
 
     /** @param isAwaited whether other transactions of this gateway wait for this transaction */
@@ -110,9 +123,11 @@ final class Rivalry {
             double youth = Math.max(0, 1 - ageNanos / (OLDEST * timeoutNanos));
             return FOLLOW_NANOS + (long) (INSISTING_ROUNDS * youth * round);
         }
-        int doublings = Math.min(losses - 1, isAwaited ? 0 : DOUBLINGS_MAX);
+        int doublings = Math.min(losses - 1, isAwaited ? 1 : DOUBLINGS_MAX);
         boolean isOverdue = isAwaited && ageNanos > TURN_MIN_NANOS;
-        double backoff = Math.max(BACKOFF_ROUNDS * round, isOverdue ? 0 : BACKOFF_MIN_NANOS) * (1 << doublings);
+        double backoff = isOverdue
+                ? BACKOFF_ROUNDS * round
+                : Math.max(BACKOFF_ROUNDS * round, BACKOFF_MIN_NANOS) * (1 << doublings);
         return (long) (Math.max(Clock.NANOS_PER_MILLI, YIELDING_ROUNDS * round) + random.nextDouble() * backoff);
     }
 
@@ -121,8 +136,8 @@ final class Rivalry {
     }
 
     void onFound(Recheck.Finding finding) {
-        wereFree = finding.wereFree();
-        freeLead += wereFree ? 1 : -1;
+        vainTries = insists && !finding.hasReserved() ? vainTries + 1 : 0;
+        freeLead += finding.wereFree() ? 1 : -1;
         finding.versions().forEach((key, cas) -> {
             Long before = versions.put(key, cas);
             hasSeenRival |= before != null && !before.equals(cas);

@@ -546,6 +546,15 @@ final class TransactionAttempt implements ResultHandler {
         return refusedBy < 0 ? null : plan.key(partitions[refusedBy], refusedPart);
     }
 
+    /** Returns the key that a participant has refused for its cas id. */
+    Optional<TransactionPlan.Key> staleKey() {
+        return plan.keys.stream()
+                .filter(key -> refusedBy >= 0 && key.partition() == partitions[refusedBy])
+                .skip(refusedPart)
+                .findFirst()
+                .filter(key -> key.neededCas() != 0);
+    }
+
     /** Returns the partitions that have voted BUSY. */
     IntStream busy() {
         return IntStream.range(0, partitions.length)

@@ -80,6 +80,14 @@ class RecheckTest {
     }
 
     @Test
+    void aRefusedTransactionThatDidNotHoldItsNameReadsOnlyTheName() {
+        send("once " + other + " 0", 2);
+        vote(Vote.BUSY, Vote.NO);
+        side.answer(side.next(), Result.MISS);
+        assertThat(client.heard()).isEqualTo("NOT_STORED\r\n");
+    }
+
+    @Test
     void theReadFetchesNoValue() {
         lose("delete " + other, 2);
         byte[] bytes = side.next().request().bytes();

@@ -159,22 +159,24 @@ class TransactionAttemptTest {
     void anAttemptFromBeforeARenumberingAsksNoMorePartitions() {
         client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
         lockInVain();
+        side.world.runMillis(LONGEST_PAUSE_MILLIS);
         side.router.incarnation.raiseTo(side.router.incarnation.current() + 1);
         answer(Op.PREPARE, Vote.YES);
         answer(Op.ABORT, Vote.GONE);
     }
 
-    /** After this, the coordinator asks partition 0 before partition 1. */
+    /** After this, the coordinator pauses, and then asks partition 0 before partition 1. */
     private void lockInVain() {
-        answer(Op.PREPARE, Vote.BUSY, Vote.YES);
-        answer(Op.ABORT, Vote.GONE);
-        side.world.runMillis(LONGEST_PAUSE_MILLIS);
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            side.world.runMillis(10);
+            answer(Op.PREPARE, Vote.BUSY, Vote.YES);
+            answer(Op.ABORT, Vote.GONE);
+        }
     }
 
     private void lockFirstKeyAtAge(long millis) {
         client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
-        answer(Op.PREPARE, Vote.BUSY, Vote.YES);
-        answer(Op.ABORT, Vote.GONE);
+        lockInVain();
         side.world.standStillMillis(millis);
         side.world.runMillis(LONGEST_PAUSE_MILLIS);
         answer(Op.PREPARE, Vote.YES);
