@@ -63,7 +63,8 @@ record Contest(SimCluster cluster, Random random, Coverage coverage) {
 
     /** The proxies come first, because most applications use them. */
     private List<Integer> drawGateways() {
-        List<Integer> gateways = new ArrayList<>(Draws.some(random, cluster.proxies().started(), Integer.MAX_VALUE));
+        List<Integer> gateways =
+                new ArrayList<>(Draws.some(random, cluster.proxies().started(), Integer.MAX_VALUE));
         gateways.addAll(Draws.some(random, cluster.nodes(), pick(random, 2, Integer.MAX_VALUE)));
         return gateways;
     }

@@ -455,7 +455,8 @@ public final class Simulation {
         scene.disturb("power loss of all nodes");
         cluster.nodes().forEach(cluster::crash);
         setClocksApart();
-        List<Integer> nodes = Draws.some(random, cluster.nodes(), cluster.nodes().size());
+        List<Integer> nodes =
+                Draws.some(random, cluster.nodes(), cluster.nodes().size());
         for (int node : nodes) {
             start(node);
             // After the last start, a pause would let the old locks end before any command meets them.

@@ -551,7 +551,9 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         } else if (dead.isOfOnePartition()) {
             pause(transaction, List.of()); // its attempts lock nothing
         } else {
-            pause(transaction, dead.busyKeys().stream().filter(transaction.plan::updates).toList());
+            pause(
+                    transaction,
+                    dead.busyKeys().stream().filter(transaction.plan::updates).toList());
         }
     }
 
@@ -666,7 +668,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         for (TransactionAttempt attempt : List.copyOf(unfinished.values())) {
             Transaction transaction = ofAttempts.get(attempt.id.number());
             if (transaction != null
-                    && attempt.loseInterest(nowNanos, settings.voteWaitNanos, voteWaitMaxNanos, transaction.hasWithdrawn)) {
+                    && attempt.loseInterest(
+                            nowNanos, settings.voteWaitNanos, voteWaitMaxNanos, transaction.hasWithdrawn)) {
                 transaction.hasWithdrawn = true;
             }
         }

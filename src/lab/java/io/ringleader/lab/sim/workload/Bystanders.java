@@ -114,7 +114,8 @@ public final class Bystanders extends PausingClients<SimCluster> {
             long waitedMillis = cluster.nowMillis() - sentMillis;
             if (waitedMillis > waitMaxMillis || answer.contains("ERROR") || answer.equals(TextClient.LOST)) {
                 throw cluster.failure("A bystander waits for the locks of other clients: " + SimCluster.host(gateway)
-                        + " answers " + answer.lines().toList() + " to " + command.lines().toList() + " after "
+                        + " answers " + answer.lines().toList() + " to "
+                        + command.lines().toList() + " after "
                         + waitedMillis + " ms, and may take " + waitMaxMillis + " ms");
             }
             rest(client);

@@ -129,8 +129,8 @@ final class RivalHistory {
     private boolean hasLost(Transaction refused) {
         return refused.conditions.stream()
                 .filter(read -> !refused.refusal.startsWith(CONFLICT) || refused.refusal.equals(CONFLICT + read.key))
-                .anyMatch(read ->
-                        transactions.stream().anyMatch(rival -> rival.sentAt < refused.refusedAt && rival.mayReplace(read)));
+                .anyMatch(read -> transactions.stream()
+                        .anyMatch(rival -> rival.sentAt < refused.refusedAt && rival.mayReplace(read)));
     }
 
     private Optional<String> doubledEffect() {
