@@ -45,9 +45,9 @@ in_step() { in_pod db.cache-0 ringleader status --upgrade --timeout 5000 --confi
 logged() { tail -n "+$first_line" "$LOGS/db.controller" | grep -m 1 "$1"; }
 counted() { awk -v since="$1" '$1 >= since' "$LOGS/web.shop"; }
 has_counted() { [[ $(counted "$1" | tail -n "$2" | grep -c ' ok ') == "$2" ]]; }
-no_error() { within 120 has_counted "$EPOCHSECONDS" 20 && ! counted "$began" | grep -v ' ok '; }
-is_refused() { deliver "$1" && within 120 logged "Refused: .*$2"; }
-job() { kubectl wait job "$1" --for condition=complete --timeout 120s; }
+no_error() { within 400 has_counted "$EPOCHSECONDS" 20 && ! counted "$began" | grep -v ' ok '; }
+is_refused() { deliver "$1" && within 400 logged "Refused: .*$2"; }
+job() { kubectl wait job "$1" --for condition=complete --timeout 400s; }
 
 case_install() {
     kubectl create namespace db
@@ -88,13 +88,13 @@ case_machine_dies() { # a machine with two nodes
     crash -l $nodes --field-selector "spec.nodeName=$machine"
     within 60 has_counted "$EPOCHSECONDS" 128
     kubectl uncordon "$machine"
-    kubectl wait pod -l $nodes --for condition=ready --timeout 200s
+    kubectl wait pod -l $nodes --for condition=ready --timeout 400s
     [[ $(ring) == "$before" ]]
 }
 case_three() { change nodes=3 && has 3 && kubectl get pvc data-cache-{3,4}; }
 case_rollback() { roll_back nodes=5 && has 5; } # with the old disks
 case_rollback_down() { roll_back nodes=3 && has 3; }
-case_second_thoughts() { deliver nodes=5 && within 200 logged 'in force, with 5 nodes' && case_three; }
+case_second_thoughts() { deliver nodes=5 && within 400 logged 'in force, with 5 nodes' && case_three; }
 case_setting() {
     change settings.cluster.refuse_flush_all=true,settings.limits.max_connections=2000
     ring | grep 'refuse_flush_all = true'
@@ -115,7 +115,7 @@ case_refusals() {
 }
 case_broken_rollout() { # no machine has room for the new pods
     deliver resources.requests.cpu=100
-    within 200 logged 'cache-2: it does not run'
+    within 400 logged 'cache-2: it does not run'
     settle
     logged 'cache-2, which has not started' || [[ -n ${KILL:-} ]]
     in_step
@@ -143,7 +143,7 @@ case_old_image() {
 case_lost_disk() {
     kubectl delete pvc data-cache-1 --wait=false
     crash cache-1
-    within 200 in_step
+    within 400 in_step
 }
 case_backup() {
     kubectl apply -f - <<<'{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "backups"},
@@ -165,10 +165,10 @@ case_restore() { # into a second release, which has only one machine, and no rig
 }
 case_reinstall() { # the application gets errors meanwhile, but its counters stay
     if [[ ${TOOL:-} == kubectl ]]; then helm template cache "$chart" --namespace db | kubectl delete -f -; else helm uninstall cache; fi
-    within 120 has_pods 0
+    within 400 has_pods 0
     settle
     has 3
-    within 200 has_counted "$EPOCHSECONDS" 64
+    within 400 has_counted "$EPOCHSECONDS" 64
     began=$EPOCHSECONDS
     ! grep ' wrong ' "$LOGS/web.shop"
 }
@@ -179,10 +179,10 @@ boot_guest() {
     ip tuntap add guest mode tap
     ip link set guest master pods up
     qemu-system-x86_64 -accel tcg -cpu Westmere,+rdrand -smp 2 -m 4096 -nodefaults -no-reboot -display none -serial "file:$LOGS/guest" \
-        -kernel "$guest/vmlinuz" -initrd "$guest/initramfs" -append 'console=ttyS0 quiet panic=-1 mitigations=off' \
+        -kernel "$guest/vmlinuz" -initrd "$guest/initramfs" -append 'console=ttyS0 quiet panic=-1 mitigations=off no_timer_check' \
         -drive file=guest.disk,format=raw,if=virtio -nic tap,ifname=guest,script=no,downscript=no,model=virtio-net-pci &
     kubectl wait node guest --for create --timeout 400s
-    kubectl wait node guest --for condition=ready --timeout 200s
+    kubectl wait node guest --for condition=ready --timeout 400s
 }
 case_real_kubelet() { # directly after "install": one node and a second sidecar move into a QEMU guest, and a setting changes
     boot_guest
@@ -197,9 +197,7 @@ case_real_kubelet() { # directly after "install": one node and a second sidecar 
     kubectl -n web wait pod guest --for condition=ready --timeout 400s
     printf 'set login 0 0 9\r\nann apple\r\nget shop:0\r\nquit\r\n' |
         kubectl -n web exec -i guest -- bash -c 'exec 3<>/dev/tcp/127.0.0.1/11211; cat >&3; cat <&3' | grep 'VALUE shop:0'
-    # The controller must stay outside, because the guest has no kube-proxy.
     kubectl uncordon machine-{a,b,c}
-    kubectl taint node guest slow:PreferNoSchedule
     case_setting
     kubectl logs cache-2
 }

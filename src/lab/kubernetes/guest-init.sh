@@ -47,4 +47,6 @@ authorization: { mode: AlwaysAllow }
 END
 containerd --log-level warn &
 until ctr --namespace k8s.io images import /images.tar; do sleep 3; done
-kubelet --config /kubelet.yaml --kubeconfig /config --node-ip 10.244.0.2 --node-labels topology.kubernetes.io/zone=zone-guest
+# The taint keeps the controller outside, because the guest has no kube-proxy that would lead it to the API server.
+kubelet --config /kubelet.yaml --kubeconfig /config --node-ip 10.244.0.2 --node-labels topology.kubernetes.io/zone=zone-guest \
+    --register-with-taints guest=true:PreferNoSchedule
