@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Changes a cluster of the chart, with logins, in a "restricted" namespace, while an application in another namespace counts.
-# run.sh starts this script. Each argument names a case; without arguments, all cases but "real-kubelet" run.
+# run.sh starts this script. Each argument names a case; without arguments, all cases run.
 # A case builds on the cases before it, so the first wrong case ends the test.
 # With TOOL=kubectl, each change is "helm template | kubectl apply". With KILL=1, the controller is killed again and again.
 # shellcheck disable=SC2317,SC2329 # the cases are called by their names
 set -u
-chart=$PWD/deploy/helm here=$PWD/src/lab/kubernetes guest=$PWD/target/kubernetes/guest
+chart=$PWD/deploy/helm here=$PWD/src/lab/kubernetes
 nodes=app.kubernetes.io/component=node,app.kubernetes.io/instance=cache
 file=/etc/ringleader/cluster.toml
 cd "${RIG:?Start this script through run.sh.}" || exit
@@ -171,35 +171,6 @@ case_reinstall() { # the application gets errors meanwhile, but its counters sta
     within 400 has_counted "$EPOCHSECONDS" 64
     began=$EPOCHSECONDS
     ! grep ' wrong ' "$LOGS/web.shop"
-}
-
-boot_guest() {
-    cp config apiserver.crt "$guest/root"
-    mkfs.ext4 -q -d "$guest/root" guest.disk 8G
-    ip tuntap add guest mode tap
-    ip link set guest master pods up
-    qemu-system-x86_64 -accel tcg -cpu Westmere,+rdrand -smp 2 -m 4096 -nodefaults -no-reboot -display none -serial "file:$LOGS/guest" \
-        -kernel "$guest/vmlinuz" -initrd "$guest/initramfs" -append 'console=ttyS0 quiet panic=-1 mitigations=off no_timer_check' \
-        -drive file=guest.disk,format=raw,if=virtio -nic tap,ifname=guest,script=no,downscript=no,model=virtio-net-pci &
-    kubectl wait node guest --for create --timeout 400s
-    kubectl wait node guest --for condition=ready --timeout 400s
-}
-case_real_kubelet() { # directly after "install": one node and a second sidecar move into a QEMU guest, and a setting changes
-    boot_guest
-    kubectl cordon machine-{a,b,c}
-    kubectl delete pvc data-cache-2 --wait=false
-    crash cache-2
-    within 400 kubectl wait pod cache-2 --for condition=ready
-    [[ $(machines cache-2) == guest ]]
-    kubectl -n web get pod shop -o json | kubectl patch --local -f - -o json -p '{"metadata": {"name": "guest"},
-        "spec": {"nodeName": "guest", "containers": [{"name": "shop", "image": "ringleader:this", "imagePullPolicy": "Never",
-            "command": ["sleep", "infinity"]}]}}' | kubectl create -f -
-    kubectl -n web wait pod guest --for condition=ready --timeout 400s
-    printf 'set login 0 0 9\r\nann apple\r\nget shop:0\r\nquit\r\n' |
-        kubectl -n web exec -i guest -- bash -c 'exec 3<>/dev/tcp/127.0.0.1/11211; cat >&3; cat <&3' | grep 'VALUE shop:0'
-    kubectl uncordon machine-{a,b,c}
-    case_setting
-    kubectl logs cache-2
 }
 
 (($#)) || set -- install every-value same five machine-dies three rollback rollback-down second-thoughts setting refusals \

@@ -69,7 +69,7 @@ pods: dict[str, Pod] = {}
 
 def on_pod(pod: Json, is_gone: bool) -> None:
     meta = pod["metadata"]
-    if pod["spec"].get("nodeName", "").startswith("machine-"):
+    if pod["spec"].get("nodeName"):
         if meta["uid"] not in pods:
             pods[meta["uid"]] = Pod(pod)
         pods[meta["uid"]].box.meta = meta

@@ -9,7 +9,6 @@ if [[ $1 != --inside ]]; then
     ((EUID == 0)) || { echo "This test needs root for its namespaces." >&2 && exit 1; }
     src/lab/bin/install.sh ip openssl python3
     $here/tools.sh target/kubernetes/tools kubernetes-{server,client}=1.34.3 kubernetes-helm=4.2.0 etcd
-    [[ $* != *real-kubelet* ]] || $here/guest.sh
     exec unshare --net --mount --pid --fork --mount-proc --kill-child $here/run.sh --inside "$@"
 fi
 shift
@@ -41,7 +40,7 @@ etcd --data-dir $RIG/etcd &>"$LOGS/etcd" &
 kube-apiserver --etcd-servers http://127.0.0.1:2379 --bind-address 10.244.0.1 --advertise-address 10.244.0.1 --cert-dir $RIG \
     --token-auth-file $RIG/tokens --authorization-mode RBAC --service-cluster-ip-range 10.96.0.0/24 --endpoint-reconciler-type none \
     --service-account-key-file $RIG/key --service-account-signing-key-file $RIG/key --service-account-issuer test \
-    --disable-admission-plugins TaintNodesByCondition --kubelet-preferred-address-types InternalIP &>"$LOGS/apiserver" &
+    --disable-admission-plugins TaintNodesByCondition &>"$LOGS/apiserver" &
 until kubectl get --raw /readyz &>/dev/null; do
     ((SECONDS < 300)) || { echo "The API server does not start. See $LOGS." >&2 && exit 1; }
     sleep 3
