@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Starts clusters of three nodes, and calls there what each client library offers. Prints a table.
-# Then restarts, kills, pauses and cuts off nodes while the libraries work. Prints a table for each round, and one for lock libraries.
+# Then restarts, kills, pauses and cuts off nodes, and restarts the proxy, while the libraries work. Prints a table for each round,
+# for the lock libraries, and for the recipes of the frameworks.
 #   --rounds=regex   only these rounds; failover/run.py --help has more options
 #   --write    also puts the verdicts under faults into docs/clients.md
 # ONLY=regex: only the faults, and only for clients whose names match. ONLY=locks: only the lock libraries.
 # ONLY=caches: Django, Laravel, Rails and Symfony overfill a cluster that evicts. ONLY=hit-rate: compares the hit rate with memcached's.
-# What is missing is installed if that is possible (apt-get as root, npm); what cannot be is said so in the table.
+# What is missing is installed if that is possible (apt-get as root, npm, current.sh); what cannot be is said so in the table.
 # PORT: client port of the first node (21411); those of the second cluster are 10 higher, those of the third 20.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
@@ -49,9 +50,10 @@ for part in Cache Config Container Session; do
     need "[[ -d /usr/share/php/Illuminate/$part ]]" "php-illuminate-${part,}"
 done
 need 'ruby -e "require %q(action_dispatch); require %q(dalli)"' 'ruby ruby-actionpack ruby-dalli'
-if [[ ${ONLY:-} == caches ]]; then
-    need '[[ -d /usr/share/php/Symfony/Component/RateLimiter ]]' php-symfony-rate-limiter
-    need 'ruby -e "require %q(rack/attack)"' ruby-rack-attack
+need '[[ -d /usr/share/php/Symfony/Component/RateLimiter ]]' php-symfony-rate-limiter
+need 'ruby -e "require %q(rack/attack)"' ruby-rack-attack
+if [[ ${ONLY:-} != hit-rate ]]; then
+    $scripts/current.sh >"$work/logs/current.log" 2>&1 || echo "Some current releases are missing; see $work/logs/current.log." >&2
 fi
 if [[ ${ONLY:-} == caches || ${ONLY:-} == hit-rate ]]; then
     install_missing
@@ -74,12 +76,17 @@ need "$python -c 'import flask_caching'" python3-flask-caching
 need "$python -c 'import oslo_cache'" python3-oslo.cache
 need "$python -c 'import tooz'" python3-tooz
 install_missing
-if command -v npm >/dev/null && ! [[ -d $NODE_PATH/memjs && -d $NODE_PATH/memcached && -d $NODE_PATH/memcache-client ]]; then
-    npm install --silent --no-audit --no-fund --prefix "$work" memjs@1.3.2 memcached@2.2.2 memcache-client@1.0.5 >"$work/logs/npm.log" 2>&1
+if command -v npm >/dev/null && ! [[ -d $NODE_PATH/memjs && -d $NODE_PATH/memcached && -d $NODE_PATH/memcache-client && -d $NODE_PATH/memcache ]]; then
+    npm install --silent --no-audit --no-fund --prefix "$work" memjs@1.3.2 memcached@2.2.2 memcache-client@1.0.5 memcache@1.7.0 \
+        >"$work/logs/npm.log" 2>&1
 fi
 if ! ls "$work/java/"*.jar >/dev/null 2>&1; then
     $mvn dependency:copy-dependencies -DincludeArtifactIds=spymemcached,xmemcached,slf4j-api -DoutputDirectory="$work/java" \
         >"$work/logs/jars.log" 2>&1
+fi
+if ! ls "$work/java/"folsom-*.jar >/dev/null 2>&1; then
+    $mvn -f $scripts/folsom.xml org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies \
+        -DexcludeArtifactIds=slf4j-api -DoutputDirectory="$work/java" >"$work/logs/folsom.log" 2>&1
 fi
 under_faults() { # options
     PORT=$((port + 20)) $python $scripts/failover/run.py "$@"
@@ -192,12 +199,8 @@ exercise php-memcached 'binary, SASL' 'php -r "exit(Memcached::HAVE_SASL ? 0 : 1
 exercise Dalli binary 'ruby -e "require %q(dalli)"' env -u MEMCACHE_USERNAME -u MEMCACHE_PASSWORD \
     ruby $scripts/dalli_client.rb 127.0.0.1 "$port" binary
 exercise Dalli 'binary, SASL' 'ruby -e "require %q(dalli)"' ruby $scripts/dalli_client.rb 127.0.0.1 "$guarded" binary
-# older ones take the option and speak binary all the same
-if ruby -e 'require "dalli"; Dalli::Protocol::Meta' >/dev/null 2>&1; then
-    exercise Dalli meta true ruby $scripts/dalli_client.rb 127.0.0.1 "$port" meta
-else
-    row Dalli meta 'not in the installed version' -
-fi
+exercise 'current Dalli' meta "unshare --root=\"\$work/sid\" true" env -u MEMCACHE_USERNAME -u MEMCACHE_PASSWORD \
+    unshare --root="$work/sid" ruby - 127.0.0.1 "$port" meta <$scripts/dalli_client.rb
 exercise pymemcache text "$python -c 'import pymemcache'" $python $scripts/pymemcache_client.py 127.0.0.1 "$port"
 exercise memjs binary "[[ -d \$NODE_PATH/memjs ]]" env -u MEMCACHE_USERNAME -u MEMCACHE_PASSWORD \
     node $scripts/memjs_client.js 127.0.0.1 "$port"
@@ -247,4 +250,6 @@ echo
 under_faults "$@" || bad=1
 echo
 locks || bad=1
+echo
+PORT=$((port + 20)) $python $scripts/caches/run.py || bad=1
 exit $bad

@@ -1,20 +1,22 @@
-"""A Django site that caches its queries with cachalot, and keeps sessions, locks and limits in the same cluster. See run.py."""
+"""A Django site with the recipe of the manual. It uses cachalot, allauth and REST framework if they are installed. See run.py."""
 import os
 import sys
+from importlib.util import find_spec
 
 import django
+import django_settings
 from django.conf import settings
+from django_recipe import lock, may_log_in
 
-SERVER = {
-    "BACKEND": "django.core.cache.backends.memcached.PyMemcacheCache",
-    "LOCATION": sys.argv[1] + ":11211",
-    "OPTIONS": {"timeout": 6, "retry_timeout": 0, "retry_attempts": 1000},
-}
+HAS_CACHALOT = find_spec("cachalot")
+HAS_LIMITERS = find_spec("allauth") and find_spec("rest_framework")
+LIMITERS = ["django.contrib.auth", "django.contrib.contenttypes", "allauth", "allauth.account"]
 settings.configure(
-    CACHES={"default": {**SERVER, "KEY_PREFIX": "pages"}, "kept": SERVER},
-    SESSION_CACHE_ALIAS="kept",
-    SESSION_ENGINE="django.contrib.sessions.backends.cache",
-    INSTALLED_APPS=["cachalot"],
+    **{name: value for name, value in vars(django_settings).items() if name.isupper()},
+    INSTALLED_APPS=(["cachalot"] if HAS_CACHALOT else []) + (LIMITERS if HAS_LIMITERS else []),
+    MIDDLEWARE=["allauth.account.middleware.AccountMiddleware"],
+    ACCOUNT_RATE_LIMITS={"login_failed": "1/h/key"},
+    REST_FRAMEWORK={"DEFAULT_THROTTLE_RATES": {"anon": "1/hour"}},
     DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}},
     SECRET_KEY="only for this trial",
     DEBUG=True,  # counts the queries that reach the database
@@ -41,7 +43,12 @@ def page(number: int, size: int) -> str:
     if size not in texts:
         texts[size] = Article.objects.create(id=size, text=os.urandom(size // 2).hex()).text
     reset_queries()
-    if Article.objects.exclude(id=-number).get(id=size).text != texts[size]:
+
+    def query() -> str:
+        return Article.objects.exclude(id=-number).get(id=size).text
+
+    text = query() if HAS_CACHALOT else caches["default"].get_or_set(f"{django.__version__}-{number}", query)
+    if text != texts[size]:
         return "error wrong text"
     return "miss" if connection.queries else "hit"
 
@@ -51,15 +58,29 @@ def keep(name: str) -> str:
     session["user"] = name
     session.create()
     sessions[name] = session.session_key
-    caches["kept"].add(f"limit-{name}", 0, 3600)
-    caches["kept"].incr(f"limit-{name}")
-    return "kept" if caches["kept"].add(f"lock-{name}", "mine", 3600) else "error the lock is taken"
+    return "kept" if lock(name) and all(may_log_in(name) for _ in range(3)) and all(ask_limiters(name)) else "error not kept"
 
 
 def check(name: str) -> str:
     has_session = SessionStore(sessions[name]).get("user") == name
-    has_lock = not caches["kept"].add(f"lock-{name}", "of a rival", 3600)
-    return "kept" if has_session and has_lock and caches["kept"].get(f"limit-{name}") == 1 else "lost"
+    return "kept" if has_session and not any([lock(name), may_log_in(name), *ask_limiters(name)]) else "lost"
+
+
+def ask_limiters(name: str) -> list[bool]:
+    """Returns whether allauth and REST framework allow an attempt. Both count in the default cache."""
+    if not HAS_LIMITERS:
+        return []
+    from allauth.core import ratelimit
+    from django.test import RequestFactory
+    from rest_framework.throttling import AnonRateThrottle
+
+    request = RequestFactory().post("/", REMOTE_ADDR=name)
+    request.user = None
+    return [bool(ratelimit.consume(request, action="login_failed", key=name)), AnonRateThrottle().allow_request(request, None)]
+
+
+def attempt(name: str) -> str:
+    return "passed" if may_log_in(name) else "denied"
 
 
 def clear() -> str:
@@ -67,12 +88,13 @@ def clear() -> str:
     return "cleared"
 
 
+COMMANDS = {"keep": keep, "check": check, "clear": clear, "attempt": attempt}
 with connection.schema_editor() as editor:
     editor.create_model(Article)
 for line in sys.stdin:
     command, *words = line.split()
     try:
-        answer = page(*map(int, words)) if command == "page" else {"keep": keep, "check": check, "clear": clear}[command](*words)
+        answer = page(*map(int, words)) if command == "page" else COMMANDS[command](*words)
     except Exception as error:  # the user of a site would see an error page
         answer = f"error {error!r}"
     print(answer, flush=True)

@@ -4,22 +4,19 @@ foreach (['Cache', 'Session', 'Config', 'Container'] as $part) {
     require_once "/usr/share/php/Illuminate/$part/autoload.php";
 }
 
-$memcached = [
-    'driver' => 'memcached',
-    'servers' => [['host' => $argv[1], 'port' => 11211, 'weight' => 100]],
-    'options' => [Memcached::OPT_POLL_TIMEOUT => 6000],
-];
-// Up to release 10, Laravel appends the colon.
-$colon = (new Illuminate\Cache\MemcachedStore(null, 'a'))->getPrefix() === 'a' ? ':' : '';
-$app = new Illuminate\Container\Container();
-$app['config'] = new Illuminate\Config\Repository([
-    'cache' => [
-        'default' => 'memcached',
-        'limiter' => 'kept',
-        'stores' => ['memcached' => $memcached + ['prefix' => "pages$colon"], 'kept' => $memcached + ['prefix' => "kept$colon"]],
-    ],
-    'session' => ['driver' => 'memcached', 'store' => 'kept', 'lifetime' => 120, 'cookie' => 'session'],
-]);
+$app = Illuminate\Container\Container::getInstance();
+$app['config'] = new Illuminate\Config\Repository(['session' => ['lifetime' => 120, 'cookie' => 'session']]);
+Illuminate\Support\Facades\Facade::setFacadeApplication($app);
+class_alias(Illuminate\Support\Facades\Cache::class, 'Cache');
+if (!function_exists('config')) { // only the whole framework has this function
+    function config($values)
+    {
+        $GLOBALS['app']['config']->set($values);
+    }
+}
+$recipe = file_get_contents('laravel_recipe.php');
+// Up to release 10, Laravel appends the colons, and the manual says to leave them out.
+eval((new Illuminate\Cache\MemcachedStore(null, 'a'))->getPrefix() === 'a' ? $recipe : str_replace(":']", "']", $recipe));
 (new Illuminate\Cache\CacheServiceProvider($app))->register();
 $limiter = $app->make(Illuminate\Cache\RateLimiter::class);
 $ids = [];
@@ -51,13 +48,13 @@ function log_in($app, $name)
 
 while (($line = fgets(STDIN)) !== false) {
     [$command, $name, $size] = explode(' ', trim($line) . ' 0 0');
-    $lock = $app['cache']->store('kept')->lock($name, 3600);
     $answer = match ($command) {
         'page' => page($app['cache']->store(), (int) $name, (int) $size),
         'clear' => $app['cache']->store()->flush() ? 'cleared' : 'error not cleared',
-        'keep' => ($ids[$name] = log_in($app, $name)) && $lock->get() && $limiter->hit("login-$name", 3600) === 1
+        'attempt' => $mayLogIn($name) ? 'passed' : 'denied',
+        'keep' => ($ids[$name] = log_in($app, $name)) && $lock($name)->get() && $limiter->hit("login-$name", 3600) === 1
             ? 'kept' : 'error not kept',
-        'check' => session_of($app, $ids[$name])->get('user') === $name && !$lock->get() && $limiter->attempts("login-$name") == 1
+        'check' => session_of($app, $ids[$name])->get('user') === $name && !$lock($name)->get() && $limiter->attempts("login-$name") == 1
             ? 'kept' : 'lost',
     };
     fwrite(STDOUT, "$answer\n");

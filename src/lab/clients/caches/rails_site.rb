@@ -1,20 +1,41 @@
-# A site that caches pages with Rails, and keeps sessions, locks and the counters of Rack::Attack in the same store. See run.py.
+# A Rails site with the recipe of the manual. It also counts by rate_limit or, before Rails 7.2, by Rack::Attack. See run.py.
 require 'active_support/all'
-require 'action_dispatch'
-require 'rack/attack'
+require 'action_controller'
+require 'dalli'
 require 'rack/mock'
+require_relative 'rails_settings'
 
 $stdout.sync = true
-CACHE = ActiveSupport::Cache.lookup_store(:mem_cache_store, "#{ARGV[0]}:11211", namespace: 'app', socket_timeout: 6)
-Rack::Attack.cache.store = CACHE
-PERIOD = 29 * 86_400 # so that a period of the limit hardly ever ends during a run
+Dalli.logger = Logger.new($stderr)
+config = Settings.new
+eval(File.read('rails_recipe.rb'))
+CACHE = ActiveSupport::Cache.lookup_store(*config.cache_store)
+
+if ActionPack.version >= Gem::Version.new('7.2')
+  class LoginsController < ActionController::API
+    rate_limit to: 1, within: 1.hour, by: -> { request.query_string }, with: -> { head :too_many_requests }, store: CACHE
+    def create = head(:ok)
+  end
+
+  def first_attempt?(name) = Rack::MockRequest.new(LoginsController.action(:create)).post("/?#{name}").ok?
+else
+  require 'rack/attack'
+  Rack::Attack.cache.store = CACHE
+  PERIOD = 29 * 86_400 # so that a period of the limit hardly ever ends during a run
+  def first_attempt?(name) = Rack::Attack.cache.count(name, PERIOD) == 1
+end
+
+module Rails
+  def self.cache = CACHE
+end
+
 login = lambda do |env|
   session = env['rack.session']
   session['user'] = env['QUERY_STRING'] unless env['QUERY_STRING'].empty?
   [200, {}, [session['user'].to_s]]
 end
 SITE = Rack::MockRequest.new(
-  ActionDispatch::Cookies.new(ActionDispatch::Session::CacheStore.new(login, cache: CACHE, expire_after: 3600))
+  ActionDispatch::Cookies.new(ActionDispatch::Session::CacheStore.new(login, cache: CACHE, **config.session_options))
 )
 COOKIES = {}
 
@@ -25,18 +46,18 @@ def page(number, size)
   CACHE.write(['views', number], "#{number} ".b + Random.bytes(size.to_i), compress: false) ? 'miss' : 'error not saved'
 end
 
-def lock(name)
-  CACHE.write("lock:#{name}", 'mine', unless_exist: true, expires_in: 3600)
+def attempt(name)
+  may_log_in(name) ? 'passed' : 'denied'
 end
 
 def keep(name)
   COOKIES[name] = SITE.get("/?#{name}")['Set-Cookie'].split(';').first
-  lock(name) && Rack::Attack.cache.count(name, PERIOD) == 1 ? 'kept' : 'error not kept'
+  lock(name) && first_attempt?(name) ? 'kept' : 'error not kept'
 end
 
 def check(name)
   has_session = SITE.get('/', 'HTTP_COOKIE' => COOKIES[name]).body == name
-  has_session && !lock(name) && Rack::Attack.cache.count(name, PERIOD) == 2 ? 'kept' : 'lost'
+  has_session && !lock(name) && !first_attempt?(name) ? 'kept' : 'lost'
 end
 
 def clear

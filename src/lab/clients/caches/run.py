@@ -5,22 +5,27 @@ Beside the pages, they keep sessions, locks and rate limits. Meanwhile each of t
 is killed with SIGKILL and started again. The exit code is 1 if a site gets an error, if a session, lock or limit is lost or is
 missing in the backup, if a page survives the clearing, or if the cache does not work at the end.
 
-A site reads lines "page NUMBER BYTES", "clear", "keep NAME" and "check NAME". It answers "hit", "miss", "cleared", "kept", "lost"
-or "error ...".
+Then each rate limit must hold for concurrent attempts, and in a memory that is full of kept items.
+
+A site reads lines "page NUMBER BYTES", "clear", "keep NAME", "check NAME" and "attempt NAME". It answers "hit", "miss", "cleared",
+"kept", "lost", "passed", "denied" or "error ...".
 """
 import collections
+import contextlib
 import itertools
 import subprocess
 import sys
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(HERE.parent / "failover"))
-from clients import ROOT, SCRIPTS, WORK, Client, copy, debian  # noqa: E402
-from cluster import PORT, Cluster, stats  # noqa: E402
+from clients import CONDA, DJANGO, ROOT, SCRIPTS, SID, SOURCE, WORK, Client, copy, debian, share_with_sid, with_own_addresses  # noqa: E402
+from cluster import PORT, Cluster, ask, front_end, stats  # noqa: E402
+from page import recipes  # noqa: E402
 from process import Process  # noqa: E402
 
 MIB = 1 << 20
@@ -30,35 +35,25 @@ PAGE_SIZES = [2_000] * 20 + [30_000] * 15 + [200_000] * 4 + [900_000]
 PAGES_PER_SESSION = 10
 RECENT_PAGES = 10
 PAGES_PER_CLEARING = 700
-SETTINGS = f"""flush_only_caches = true
-[limits]
-memory_bytes = {MEMORY_BYTES}
-[cache]
-prefixes = ["pages:", "app:"]
-keep = [
-  "app:_session_id:", "app:rate-limit:", "app:rack::attack:", "app:lock:",
-  # Laravel's locks for commands and jobs
-  "pages:framework/", "pages:laravel_unique_job:", "pages:laravel_debounced_job:", "pages:laravel-queue-overlap:",
-  # Laravel's paused queues, paused scheduler and maintenance mode
-  "pages:illuminate:queue", "pages:illuminate:schedule:", "pages:illuminate:foundation:down",
-]
-"""
+LIMIT, ATTEMPTS, RIVALS = 3, 20, 4
 SITES = [
-    Client("Django", "django_site.py", debian("python3-django")),
-    Client("Laravel", "laravel_site.php", debian("php-illuminate-session")),
-    Client("Rails", "rails_site.rb", debian("ruby-actionpack")),
-    Client("Symfony", "symfony_site.php", debian("php-symfony-rate-limiter")),
+    *Client("Django", "django_site.py", DJANGO).releases(CONDA, SID),  # only the chroot has allauth and REST framework
+    *Client("Laravel", "laravel_site.php", debian("php-illuminate-session")).releases(SID),
+    *Client("Rails", "rails_site.rb", debian("ruby-actionpack")).releases(SID),
+    *Client("Symfony", "symfony_site.php", debian("php-symfony-rate-limiter")).releases(SID),
 ]
 
 
 class Visits:
-    """The requests to one site, which is connected to one node."""
+    """The requests to one site, which is connected to the proxy."""
 
-    def __init__(self, site: Client, node: int) -> None:
-        self.log = open(WORK / f"{site.file_name()}.log", "w")
-        self.process = Process(site, f"127.0.1.{node}", self.log)
+    def __init__(self, site: Client) -> None:
+        self.site = site
+        self.title = f"{site.name} {site.find_version(SCRIPTS).partition('+')[0]}"
+        self.log = open(WORK / f"{site.log_name()}.log", "w")
+        self.process = Process(site, "", self.log)
         self.names: list[str] = []
-        self.prefix = site.file_name()
+        self.prefix = site.log_name()
         self.pages = 0
         self.cached_bytes = 0
         self.errors = 0
@@ -91,6 +86,22 @@ class Visits:
         pages = [self.page(PAGE_SIZES[0]) for _ in range(RECENT_PAGES)]
         self.ask("clear")
         self.survivors += sum(self.ask(page) == "hit" for page in pages)
+
+    def attempt_concurrently(self) -> int:
+        """Lets several processes try to log in as the same user, and returns how many attempts pass."""
+        ready = threading.Barrier(RIVALS)
+
+        def rival(number: int) -> int:
+            process = Process(self.site, "", self.log)
+            try:
+                process.ask(f"attempt {self.prefix}-warm{number}")
+                ready.wait()
+                return sum(process.ask(f"attempt {self.prefix}-ann") == "passed" for _ in range(ATTEMPTS // RIVALS))
+            finally:
+                process.stop()
+
+        with ThreadPoolExecutor(RIVALS) as threads:
+            return sum(threads.map(rival, range(RIVALS)))
 
     def hits(self) -> int:
         return sum(self.ask(self.page(PAGE_SIZES[0])) == "hit" for _ in range(RECENT_PAGES))
@@ -130,11 +141,10 @@ def show(cluster: Cluster, all_visits: list[Visits]) -> bool:
     cluster.await_node(1)
     print("| site | pages | MiB cached | errors | sessions, locks and limits kept | new pages that are hits | old pages after clearing |")
     print("| --- | --- | --- | --- | --- | --- | --- |")
-    for site, visits in zip(SITES, all_visits):
+    for visits in all_visits:
         visits.clear()
         hits, kept = visits.hits(), visits.kept()
-        name = f"{site.name} {site.find_version(SCRIPTS).partition('+')[0]}"
-        print(f"| {name} | {visits.pages} | {visits.cached_bytes // MIB} | {visits.errors} |", end="")
+        print(f"| {visits.title} | {visits.pages} | {visits.cached_bytes // MIB} | {visits.errors} |", end="")
         print(f" {kept} of {len(visits.names)} | {hits} of {RECENT_PAGES} | {visits.survivors} |")
         is_well &= visits.errors + visits.survivors == 0 and kept == len(visits.names) and hits == RECENT_PAGES
     found = stats(2)
@@ -142,23 +152,57 @@ def show(cluster: Cluster, all_visits: list[Visits]) -> bool:
     return is_well
 
 
-def main() -> None:
-    copy(HERE.iterdir(), SCRIPTS, PORT)
-    for site in SITES:
-        if not site.find_version(SCRIPTS):
-            sys.exit(f"{site.name} is not installed. As root, this command tries to install it.")
-    cluster = Cluster(SETTINGS)
-    all_visits = []
-    try:
+def fill_with_kept_items() -> None:
+    keys = itertools.count()
+    for size in (200_000, 10_000, 500, 1):
+        refusals = 0
+        while refusals < ATTEMPTS:
+            answer = ask("127.0.0.1", f"set f{next(keys)} 0 0 {size}\r\n{'x' * size}\r\n".encode())
+            refusals = 0 if answer == b"STORED\r\n" else refusals + 1
+
+
+def show_limits(all_visits: list[Visits]) -> bool:
+    """Prints the table of the rate limits, and returns whether they hold."""
+    concurrent = [visits.attempt_concurrently() for visits in all_visits]
+    fill_with_kept_items()
+    full = [sum(visits.ask(f"attempt {visits.prefix}-full") == "passed" for _ in range(ATTEMPTS)) for visits in all_visits]
+    print(f"\n| site | of {ATTEMPTS} concurrent attempts, these pass a limit of {LIMIT} | in a full memory |\n| --- | --- | --- |")
+    for visits, passed, passed_when_full in zip(all_visits, concurrent, full):
+        print(f"| {visits.title} | {passed} | {passed_when_full} |")
+    print()
+    return set(concurrent) == {LIMIT} and max(full) <= LIMIT
+
+
+def try_together(sites: list[Client]) -> bool:
+    with contextlib.ExitStack() as running:
+        cluster = Cluster(recipes()["cluster.toml"].removeprefix("[cluster]\n") + f"[limits]\nmemory_bytes = {MEMORY_BYTES}\n")
+        running.callback(cluster.stop)
         for node in (2, 3):
             cluster.await_node(node)
-        all_visits = [Visits(site, node) for site, node in zip(SITES, (2, 3, 2, 3))]
-        if not show(cluster, all_visits):
-            sys.exit(f"A site has noticed something; see the logs in {WORK}.")
-    finally:
+        running.enter_context(front_end("proxy"))
+        all_visits = [Visits(site) for site in sites]
         for visits in all_visits:
-            visits.process.stop()
-        cluster.stop()
+            running.callback(visits.process.stop)
+            if visits.ask("clear") != "cleared":
+                sys.exit(f"{visits.title} does not work; see {visits.log.name}.")
+        return all([show(cluster, all_visits), show_limits(all_visits)])
+
+
+def main() -> None:
+    copy([*HERE.iterdir(), SOURCE / "rails_settings.rb"], SCRIPTS, PORT)
+    for file, text in recipes().items():
+        (SCRIPTS / file).write_text(with_own_addresses(text, PORT))
+    share_with_sid(SCRIPTS)
+    sites = [site for site in SITES if site.find_version(SCRIPTS)]
+    for site in SITES:
+        if site not in sites:
+            print(f"{site.log_name()} is left out, because it is not installed. As root, this command tries to install it.")
+    if not sites:
+        sys.exit("No framework is installed.")
+    # Two releases of a framework would read each other's pages, so the current releases get a cluster of their own.
+    groups = [site for site in sites if site.place], [site for site in sites if not site.place]
+    if not all([try_together(group) for group in groups if group]):
+        sys.exit(f"A site has noticed something; see the logs in {WORK}.")
 
 
 if __name__ == "__main__":

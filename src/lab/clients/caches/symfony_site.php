@@ -1,24 +1,10 @@
 <?php
 // A site that caches pages with Symfony Cache, and keeps sessions, locks and limits in the same cluster. See run.py.
 foreach (['Cache', 'HttpFoundation', 'Lock', 'RateLimiter'] as $part) {
-    require "/usr/share/php/Symfony/Component/$part/autoload.php";
+    require_once "/usr/share/php/Symfony/Component/$part/autoload.php";
 }
 
-use Symfony\Component\Cache\Adapter\MemcachedAdapter;
-use Symfony\Component\HttpFoundation\Session\Storage\Handler\MemcachedSessionHandler;
-use Symfony\Component\Lock\LockFactory;
-use Symfony\Component\Lock\Store\MemcachedStore;
-use Symfony\Component\RateLimiter\RateLimiterFactory;
-use Symfony\Component\RateLimiter\Storage\CacheStorage;
-
-$client = MemcachedAdapter::createConnection("memcached://$argv[1]:11211?poll_timeout=6000");
-$pages = new MemcachedAdapter($client, 'pages');
-$sessions = new MemcachedSessionHandler($client, ['expiretime' => 3600]);
-$locks = new LockFactory(new MemcachedStore($client));
-$limits = new RateLimiterFactory(
-    ['id' => 'login', 'policy' => 'fixed_window', 'limit' => 1, 'interval' => '1 hour'],
-    new CacheStorage(new MemcachedAdapter($client, 'limits'))
-);
+eval(file_get_contents('symfony_recipe.php'));
 
 // The adapter reports errors only as warnings.
 set_error_handler(fn($level, $message) => throw new ErrorException($message), E_USER_WARNING);
@@ -38,9 +24,10 @@ while (($line = fgets(STDIN)) !== false) {
         $answer = match ($command) {
             'page' => page($pages, (int) $name, (int) $size),
             'clear' => $pages->clear() ? 'cleared' : 'error not cleared',
+            'attempt' => $mayLogIn($name) ? 'passed' : 'denied',
             'keep' => $sessions->write($name, $name)
                 && $locks->createLock($name, 3600, false)->acquire()
-                && $limits->create($name)->consume()->isAccepted() ? 'kept' : 'error not kept',
+                && $limits->create($name)->consume(3)->isAccepted() ? 'kept' : 'error not kept',
             'check' => $sessions->read($name) === $name
                 && !$locks->createLock($name, 3600, false)->acquire()
                 && !$limits->create($name)->consume()->isAccepted() ? 'kept' : 'lost',

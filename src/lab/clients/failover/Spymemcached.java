@@ -10,7 +10,8 @@ final class Spymemcached {
         }
         if (settings.equals("timeout")) {
             return new MemcachedClient(
-                    new ConnectionFactoryBuilder().setOpTimeout(6000).build(), AddrUtil.getAddresses("127.0.0.1:11211"));
+                    new ConnectionFactoryBuilder().setOpTimeout(6000).setMaxReconnectDelay(1).build(),
+                    AddrUtil.getAddresses("127.0.0.1:11211"));
         }
         // page: begin
         MemcachedClient cache = new MemcachedClient(

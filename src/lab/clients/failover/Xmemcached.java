@@ -9,6 +9,7 @@ final class Xmemcached {
             MemcachedClient cache = new XMemcachedClientBuilder(AddrUtil.getAddresses("127.0.0.1:11211")).build();
             if (settings.equals("timeout")) {
                 cache.setOpTimeout(6000);
+                cache.setHealSessionInterval(1);
             }
             return cache;
         }

@@ -17,4 +17,4 @@ if ($ARGV[0] eq 'defaults') {
     });
     # page: end
 }
-trial::serve($cache);
+trial::serve($cache, sub { $cache->forget_dead_hosts if $ARGV[0] eq 'timeout' });

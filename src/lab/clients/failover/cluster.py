@@ -1,6 +1,7 @@
 """Three real nodes, and the proxy or HAProxy in front of them."""
 import contextlib
 import itertools
+import math
 import os
 import shutil
 import signal
@@ -120,14 +121,34 @@ def create_counters(keys: list[str]) -> None:
     sys.exit(f"Node 2 does not store the counters; see {WORK}/node2.log.")
 
 
+class FrontEnd:
+    """One of FRONT_ENDS at 127.0.0.1."""
+
+    def __init__(self, name: str) -> None:
+        self.name = name
+        self.is_away = True
+        self.serves_since = math.inf  # by time.monotonic; infinite while the machine is out of service
+
+    def start(self) -> None:
+        with open(WORK / f"{self.name}.log", "a") as log:
+            self.process = subprocess.Popen(FRONT_ENDS[self.name], cwd=SCRIPTS, stdout=log, stderr=log)
+        await_service("127.0.0.1", self.name)
+        self.is_away = False
+        self.serves_since = time.monotonic()
+
+    def stop(self, how: signal.Signals = signal.SIGTERM) -> None:
+        self.process.send_signal(how)
+        self.process.wait()
+        self.is_away = True
+
+
 @contextlib.contextmanager
-def front_end(name: str) -> Iterator[None]:
-    """Runs one of FRONT_ENDS at 127.0.0.1."""
+def front_end(name: str) -> Iterator[FrontEnd]:
     if not shutil.which(FRONT_ENDS[name][0]):
         sys.exit(f"{name} is not installed. As root, this command tries to install it.")
-    with open(WORK / f"{name}.log", "a") as log, subprocess.Popen(FRONT_ENDS[name], cwd=SCRIPTS, stdout=log, stderr=log) as process:
-        try:
-            await_service("127.0.0.1", name)
-            yield
-        finally:
-            process.terminate()
+    front = FrontEnd(name)
+    try:
+        front.start()
+        yield front
+    finally:
+        front.stop()

@@ -5,7 +5,7 @@ Dalli.logger.level = Logger::FATAL
 if ARGV[0] == 'defaults'
   client = Dalli::Client.new('127.0.0.1:11211')
 elsif ARGV[0] == 'timeout'
-  client = Dalli::Client.new('127.0.0.1:11211', socket_timeout: 6)
+  client = Dalli::Client.new('127.0.0.1:11211', socket_timeout: 6, down_retry_delay: 0)
 else
   # page: begin
   client = Dalli::Client.new('127.0.0.1:11211', socket_timeout: 6, socket_max_failures: 1, down_retry_delay: 0.5) # HAProxy

@@ -11,7 +11,7 @@ end
 def increment(client, key, name)
   100.times do
     value, id = client.get_cas(key) # gets
-    id = [id].pack('Q').unpack1('Q>') # only with the binary protocol, where Dalli swaps the bytes of the id
+    id = [id].pack('Q').unpack1('Q>') if Dalli::VERSION.to_i < 5 # its binary protocol swaps the bytes; omit this with protocol: :meta
     count = (value.to_i + 1).to_s
     write = value ? "cas #{key} 0 0 #{count.size} #{id}" : "add #{key} 0 0 #{count.size}"
     return true if client.append('ringleader:transaction', "once #{name} 600\r\n#{write}\r\n#{count}\r\n")
@@ -24,7 +24,7 @@ Dalli.logger.level = Logger::FATAL
 client = if ARGV[0] == 'defaults'
            Dalli::Client.new('127.0.0.1:11211')
          else
-           Dalli::Client.new('127.0.0.1:11211', socket_timeout: 6)
+           Dalli::Client.new('127.0.0.1:11211', socket_timeout: 6, down_retry_delay: 0)
          end
 
 serve(

@@ -11,7 +11,7 @@ from trial import serve
 SERVER = {"BACKEND": "django.core.cache.backends.memcached.PyMemcacheCache", "LOCATION": "127.0.0.1:11211"}
 SETTINGS = {
     "defaults": {},
-    "timeout": {"OPTIONS": {"timeout": 6}},
+    "timeout": {"OPTIONS": {"timeout": 6, "retry_timeout": 0, "dead_timeout": 0}},
     # otherwise pymemcache would leave out its only address for a while
     "recipe": {"OPTIONS": {"timeout": 6, "retry_timeout": 0, "retry_attempts": 1000}},
 }

@@ -1,6 +1,10 @@
-"""Restarts, kills, pauses and cuts off nodes. Packets are dropped only inside a network namespace that this process has made."""
+"""Restarts, kills, pauses and cuts off nodes, and restarts the proxy.
+
+Packets are dropped only inside a network namespace that this process has made.
+"""
 import contextlib
 import ctypes
+import math
 import os
 import re
 import signal
@@ -9,7 +13,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from cluster import PORT, Cluster
+from cluster import PORT, Cluster, FrontEnd
 
 PEER_PORT = PORT + 1
 CLONE_NEWUSER, CLONE_NEWNET = 0x10000000, 0x40000000
@@ -19,6 +23,9 @@ PAUSED_SECONDS = 7  # longer than the timeout of the recipes
 # The cuts end after short timeouts of clients, and at two times after HAProxy has noticed the cut.
 CUT_SECONDS = {1: 3, 2: 7.5, 3: 9}
 HEALTHY_SECONDS = 4
+DRAIN_SECONDS = 2
+# How the proxy ends, and for how many seconds it stays away. A quick return invites repeated commands, and a late return long backoffs.
+PROXY_ABSENCES = {1: (signal.SIGTERM, 4), 2: (signal.SIGKILL, 0), 3: (signal.SIGKILL, 10)}
 
 
 def enter_own_network() -> bool:
@@ -37,8 +44,9 @@ def enter_own_network() -> bool:
 
 
 class Faults:
-    def __init__(self, cluster: Cluster, has_own_network: bool) -> None:
+    def __init__(self, cluster: Cluster, front: FrontEnd, has_own_network: bool) -> None:
         self.cluster = cluster
+        self.front = front
         self.has_own_network = has_own_network
 
     def inject(self, names: tuple[str, ...]) -> None:
@@ -48,7 +56,7 @@ class Faults:
             for node in (1, 2, 3):
                 name = names[(turn + node) % len(names)]
                 if self.has_own_network or not name.startswith("cut"):
-                    print(f"{time.strftime('%X')} node {node}: {name}", flush=True)
+                    print(f"{time.strftime('%X')} {name} {node}", flush=True)
                     getattr(self, name)(node)
                     self.cluster.await_node(node)
                     self.cluster.await_caught_up()
@@ -71,6 +79,18 @@ class Faults:
             self.cluster.kill(node)
         time.sleep(DEAD_SECONDS)
         self.cluster.start(node)
+
+    def replace_proxy(self, turn: int) -> None:
+        """Ends the proxy, and starts another. Before a kill, the proxy stops hearing the nodes, so writes take effect without an answer."""
+        how, seconds = PROXY_ABSENCES[turn]
+        self.front.serves_since = math.inf
+        time.sleep(DRAIN_SECONDS)
+        with self.dropping([f"ip saddr 127.0.1.0/24 tcp sport {PORT}"] if how == signal.SIGKILL else []):
+            time.sleep(DEAF_SECONDS)
+            self.front.stop(how)
+        time.sleep(seconds)
+        self.front.start()
+        time.sleep(HEALTHY_SECONDS)
 
     def pause(self, node: int) -> None:
         self.cluster.nodes[node].send_signal(signal.SIGSTOP)

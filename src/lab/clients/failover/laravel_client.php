@@ -9,7 +9,7 @@ function application($settings)
 {
     $store = ['driver' => 'memcached', 'servers' => [['host' => '127.0.0.1', 'port' => 11211, 'weight' => 100]]];
     if ($settings !== 'defaults') {
-        $store += ['options' => [Memcached::OPT_POLL_TIMEOUT => 6000]];
+        $store += ['options' => [\Memcached::OPT_POLL_TIMEOUT => 6000, \Memcached::OPT_RETRY_TIMEOUT => 0]];
     }
     gc_collect_cycles(); // closes the connection of the last request
     $app = new Illuminate\Container\Container();

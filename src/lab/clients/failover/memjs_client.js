@@ -2,8 +2,8 @@ const { serve } = require('./trial.js');
 const memjs = require('memjs');
 
 function client(settings) {
-  if (settings !== 'recipe') {
-    return { cache: memjs.Client.create('127.0.0.1:11211', settings === 'timeout' ? { timeout: 6 } : {}), limited: (command) => command };
+  if (settings === 'defaults') {
+    return { cache: memjs.Client.create('127.0.0.1:11211', {}), limited: (command) => command };
   }
   // page: begin
   const cache = memjs.Client.create('127.0.0.1:11211', { failover: false, retries: 1, conntimeout: 1, timeout: 6 }); // HAProxy

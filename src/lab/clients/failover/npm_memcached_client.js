@@ -3,8 +3,8 @@ const { promisify } = require('util');
 const Memcached = require('memcached');
 
 function client(settings) {
-  if (settings !== 'recipe') {
-    return { cache: new Memcached('127.0.0.1:11211', settings === 'timeout' ? { timeout: 6000 } : {}), limited: (command) => command };
+  if (settings === 'defaults') {
+    return { cache: new Memcached('127.0.0.1:11211', {}), limited: (command) => command };
   }
   // page: begin
   // HAProxy: with several addresses, a node that died once is never used again

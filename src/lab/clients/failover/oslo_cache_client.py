@@ -11,6 +11,7 @@ memcache_servers = 127.0.0.1:11211
 RIGHT = """
 memcache_servers = 127.0.0.1:11211
 memcache_socket_timeout = 6
+memcache_dead_retry = 0
 """
 
 core.configure(cfg.CONF)

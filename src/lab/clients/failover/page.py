@@ -14,6 +14,11 @@ def settings(file: str) -> str:
     return textwrap.dedent(marked[1] if marked else text).strip("\n")
 
 
+def recipes() -> dict[str, str]:
+    """Returns the blocks of code in docs/clients.md that the sites run, by the file name in the comment before each block."""
+    return dict(re.findall(r"<!-- recipe: (\S+) -->\n```\w*\n(.*?)^```$", PAGE.read_text(), re.DOTALL | re.MULTILINE))
+
+
 def write_settings() -> None:
     """Behind a comment that names a script stands a block of code: it becomes what the script has."""
     block = re.compile(r"(<!-- settings: (\S+) -->\n```\w*\n).*?^```$", re.DOTALL | re.MULTILINE)

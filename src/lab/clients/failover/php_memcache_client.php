@@ -5,7 +5,7 @@ function client($settings)
 {
     if ($settings !== 'recipe') {
         $cache = new Memcache();
-        $settings === 'timeout' ? $cache->addServer('127.0.0.1', 11211, true, 1, 6) : $cache->addServer('127.0.0.1', 11211);
+        $settings === 'timeout' ? $cache->addServer('127.0.0.1', 11211, true, 1, 6, 0) : $cache->addServer('127.0.0.1', 11211);
         return $cache;
     }
     // page: begin

@@ -5,7 +5,7 @@ function client($settings)
 {
     if ($settings !== 'recipe') {
         $cache = new Memcached();
-        $cache->setOptions($settings === 'timeout' ? [Memcached::OPT_POLL_TIMEOUT => 6000] : []);
+        $cache->setOptions($settings === 'timeout' ? [Memcached::OPT_POLL_TIMEOUT => 6000, Memcached::OPT_RETRY_TIMEOUT => 0] : []);
         $cache->addServer('127.0.0.1', 11211);
         return $cache;
     }

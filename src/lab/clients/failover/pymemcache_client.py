@@ -6,7 +6,7 @@ from trial import serve
 if sys.argv[1] == "defaults":
     client = HashClient(["127.0.0.1:11211"])
 elif sys.argv[1] == "timeout":
-    client = HashClient(["127.0.0.1:11211"], timeout=6, default_noreply=False)
+    client = HashClient(["127.0.0.1:11211"], timeout=6, default_noreply=False, retry_timeout=0, dead_timeout=0)
 else:
     # page: begin
     client = HashClient(

@@ -2,23 +2,19 @@ require 'active_support/all'
 require 'active_support/cache/mem_cache_store'
 require 'action_dispatch'
 require 'rack/mock'
+require_relative 'rails_settings'
 require_relative 'trial'
 
 Dalli.logger.level = Logger::FATAL
-Settings = Struct.new(:cache_store, :session_options) do
-  def session_store(_name, **options)
-    self.session_options = options
-  end
-end
 config = Settings.new
 if ARGV[0] == 'recipe'
   # page: begin
-  options = { socket_timeout: 6, down_retry_delay: 0.5 } # and your namespace
+  options = { socket_timeout: 6, down_retry_delay: 0.5, pool: false } # and your namespace
   config.cache_store = :mem_cache_store, '127.0.0.1:11211', { **options, socket_max_failures: 1 }
   config.session_store :cache_store, expire_after: 1.hour, cache: ActiveSupport::Cache.lookup_store(:mem_cache_store, '127.0.0.1:11211', options)
   # page: end
 else
-  config.cache_store = :mem_cache_store, '127.0.0.1:11211', ARGV[0] == 'timeout' ? { socket_timeout: 6 } : {}
+  config.cache_store = :mem_cache_store, '127.0.0.1:11211', ARGV[0] == 'timeout' ? { socket_timeout: 6, down_retry_delay: 0, pool: false } : { pool: false }
   config.session_store :cache_store
 end
 

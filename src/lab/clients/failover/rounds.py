@@ -12,6 +12,10 @@ class Round:
     faults: tuple[str, ...]  # methods of Faults
     column: str = ""  # of the table in docs/clients.md
 
+    def takes(self, client: Client) -> bool:
+        """A client that spins would starve all other processes, so it takes part only if no connection breaks."""
+        return not client.spins or (self.front == "proxy" and "replace_proxy" not in self.faults)
+
     def admitted(self, client: Client) -> dict[str, set[str]]:
         """Returns the wrong results that the manual admits, for each use."""
         if self.front == "proxy":
@@ -22,6 +26,7 @@ class Round:
 ROUNDS = [
     Round("proxy-restarts", "proxy", "defaults", ("restart", "kill"), "restarts"),
     Round("proxy-silence", "proxy", "timeout", ("pause", "cut", "cut_completely", "kill_deaf"), "silence"),
+    Round("new-proxy", "proxy", "timeout", ("replace_proxy",), "new proxy"),
     Round("haproxy-restarts", "haproxy", "recipe", ("restart", "kill_deaf")),
     Round("haproxy-silence", "haproxy", "recipe", ("pause", "cut")),
 ]

@@ -8,7 +8,7 @@ function cache($settings)
 {
     $provider = match ($settings) {
         'defaults' => 'memcached://127.0.0.1:11211',
-        'timeout', 'recipe' => 'memcached://127.0.0.1:11211?poll_timeout=6000',
+        'timeout', 'recipe' => 'memcached://127.0.0.1:11211?poll_timeout=6000&retry_timeout=0',
         'inspector' => 'memcached://10.0.0.2:11211?poll_timeout=6000',
     };
     return new MemcachedAdapter(MemcachedAdapter::createConnection($provider));

@@ -8,7 +8,7 @@ use Symfony\Component\HttpFoundation\Session\Storage\Handler\SessionHandlerFacto
 use Symfony\Component\HttpFoundation\Session\Storage\NativeSessionStorage;
 
 // framework.session.handler_id
-$handlerId = $argv[1] === 'defaults' ? 'memcached://127.0.0.1:11211' : 'memcached://127.0.0.1:11211?poll_timeout=6000';
+$handlerId = $argv[1] === 'defaults' ? 'memcached://127.0.0.1:11211' : 'memcached://127.0.0.1:11211?poll_timeout=6000&retry_timeout=0';
 
 serve(function ($command, $cookie) use ($handlerId) {
     $session = new Session(new NativeSessionStorage([], SessionHandlerFactory::createHandler($handlerId)));

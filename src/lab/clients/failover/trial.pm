@@ -4,10 +4,11 @@ use strict;
 use warnings;
 
 sub serve {
-    my ($cache) = @_;
+    my ($cache, $before_request) = @_;
     $| = 1;
     while (my $line = <STDIN>) {
         my ($command, $key, $value) = split ' ', $line;
+        $before_request->() if $before_request;
         if ($command ne 'get') {
             my $result = $cache->$command($key, $value || 1);
             print $result ? "ok\n" : defined $result ? "refused\n" : "error\n";

@@ -8,7 +8,7 @@ framework also reads "visit COOKIE": it counts in this session, and answers "val
     undone    an older set has replaced an acknowledged set
     doubled   one incr has counted twice
     refused   the add of a new key was refused without an error
-    failed    a command got an error or a false miss, although it went through the proxy
+    failed    a command got an error or a false miss, although it went through a running proxy
 
 A user soon moves on to another key, so that no later write hides a wrong result.
 """

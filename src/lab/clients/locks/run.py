@@ -17,7 +17,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(HERE.parent / "failover"))
-from clients import ENVIRONMENT, JARS, ROOT, SCRIPTS, WORK, Client, copy, debian, jar  # noqa: E402
+from clients import ENVIRONMENT, JARS, ROOT, SCRIPTS, SID, WORK, Client, copy, debian, jar, share_with_sid  # noqa: E402
 from cluster import FRONT_ENDS, PORT, Cluster, front_end  # noqa: E402
 from process import Process  # noqa: E402
 
@@ -27,7 +27,7 @@ DEAD_SECONDS, BACK_SECONDS = 2, 3
 PATIENCE_SECONDS = 40  # spymemcached waits up to 30 s before it connects again
 LIBRARIES = [
     Client("ShedLock", "ShedLockHolder.java", jar("shedlock-provider-memcached-spy")),
-    Client("Symfony Lock", "symfony_holder.php", debian("php-symfony-lock")),
+    *Client("Symfony Lock", "symfony_holder.php", debian("php-symfony-lock")).releases(SID),
     Client("tooz", "tooz_holder.py", debian("python3-tooz")),
 ]
 
@@ -43,9 +43,9 @@ class Contest:
     """A holder and a rival that use one library."""
 
     def __init__(self, library, server):
-        self.log = open(WORK / f"{library.file_name()}-{server}.log", "w")
+        self.log = open(WORK / f"{library.log_name()}-{server}.log", "w")
         self.holder, self.rival = (Process(library, "", self.log) for _ in range(2))
-        self.names = [f"{library.file_name()}{number}" for number in range(LOCKS)]
+        self.names = [f"{library.log_name()}{number}" for number in range(LOCKS)]
         self.taken_twice = set()
         self.attempts = 0
         self.ends = threading.Event()
@@ -151,6 +151,7 @@ def with_ringleader(front):
 def main():
     argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter).parse_args()
     copy([*HERE.iterdir(), ROOT / "deploy/haproxy.cfg"], SCRIPTS, PORT)
+    share_with_sid(SCRIPTS)
     missing = [library for library in LIBRARIES if not library.find_version(SCRIPTS)]
     for library in missing:
         print(f"{library.name} is left out, because it is not installed. As root, this command tries to install it.", file=sys.stderr)

@@ -46,22 +46,31 @@ class ClientsPageTest {
                         .toList());
     }
 
-    static Stream<Arguments> timeouts() throws IOException {
-        return Pattern.compile("(?m)^\\| ([^|]+) \\|.* `(.+)` \\|$")
+    static Stream<Arguments> settings() throws IOException {
+        return Pattern.compile("(?m)^\\| ([^|]+) \\|(.*)$")
                 .matcher(found(Files.readString(Path.of("docs/clients.md")), "failover: begin(.*)failover: end"))
                 .results()
-                .map(row -> Arguments.of(row.group(1), row.group(2)));
+                .flatMap(row ->
+                        CODE.matcher(row.group(2)).results().map(code -> Arguments.of(row.group(1), code.group(1))));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("timeouts")
-    void theTimeoutOfAClientIsInItsProgram(String client, String setting) throws IOException {
+    @MethodSource("settings")
+    void theSettingOfAClientIsInItsProgram(String client, String setting) throws IOException {
         String clients = Files.readString(SCRIPTS.resolve("clients.py"));
         String entry = "Client\\(\\s*\"" + Pattern.quote(client) + "\",";
         String file = client.startsWith("PHP sessions")
                 ? found(clients, entry + ".*?(\\w+)\\.ini") + "_timeout.ini"
                 : found(clients, entry + "\\s*\"(.*?)\"");
         assertThat(Files.readString(SCRIPTS.resolve(file))).contains(setting);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Django", "Laravel", "Rails", "Symfony"})
+    void aRecipeHasTheSettingThatIsTriedUnderFaults(String framework) throws IOException {
+        String page = Files.readString(Path.of("docs/clients.md"));
+        assertThat(found(page, "### " + framework + "(.*?)\n##"))
+                .contains(found(page, "\n\\| " + framework + " .*?`(.*?)`"));
     }
 
     /** Returns the texts in double quotes within the first group of the pattern. */
@@ -86,14 +95,16 @@ class ClientsPageTest {
     @ParameterizedTest(name = "{0}: {2}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             Django  | KEY_PREFIX": "(.*?)"                 | :1:views.decorators.cache.cache_page | true
-            Laravel | 'memcached' => .server.*?> '(.*?)'   | product.7                            | true
-            Laravel | 'memcached' => .server.*?> '(.*?)'   | framework/schedule-5b1f              | false
-            Laravel | 'memcached' => .server.*?> '(.*?)'   | laravel_unique_job:Mail:7            | false
-            Laravel | 'memcached' => .server.*?> '(.*?)'   | laravel-queue-overlap:Mail:7         | false
-            Laravel | 'memcached' => .server.*?> '(.*?)'   | illuminate:queues:paused             | false
-            Laravel | 'memcached' => .server.*?> '(.*?)'   | illuminate:schedule:paused           | false
-            Laravel | 'memcached' => .server.*?> '(.*?)'   | illuminate:foundation:down           | false
-            Laravel | 'kept' => .server.*?> '(.*?)'        | aSessionId                           | false
+            Django  | KEY_PREFIX": "(.*?)"                 | :1:allauth:rl:login_failed:5b1f      | false
+            Django  | KEY_PREFIX": "(.*?)"                 | :1:throttle_anon_127.0.0.1           | false
+            Laravel | .memcached' => .server.*?> '(.*?)'   | product.7                            | true
+            Laravel | .memcached' => .server.*?> '(.*?)'   | framework/schedule-5b1f              | false
+            Laravel | .memcached' => .server.*?> '(.*?)'   | laravel_unique_job:Mail:7            | false
+            Laravel | .memcached' => .server.*?> '(.*?)'   | laravel-queue-overlap:Mail:7         | false
+            Laravel | .memcached' => .server.*?> '(.*?)'   | illuminate:queues:paused             | false
+            Laravel | .memcached' => .server.*?> '(.*?)'   | illuminate:schedule:paused           | false
+            Laravel | .memcached' => .server.*?> '(.*?)'   | illuminate:foundation:down           | false
+            Laravel | .kept' => .server.*?> '(.*?)'        | aSessionId                           | false
             Rails   | namespace: '(.*?)'                   | :views/products/7                    | true
             Rails   | namespace: '(.*?)'                   | :_session_id:2::5b1f                 | false
             Rails   | namespace: '(.*?)'                   | :rate-limit:sessions:127.0.0.1       | false
@@ -103,7 +114,7 @@ class ClientsPageTest {
     void theRecipesEvictOnlyPages(String framework, String beginning, String rest, boolean isPage) throws IOException {
         String page = Files.readString(Path.of("docs/clients.md"));
         CachePrefixes cached = new CachePrefixes(quoted(page, "\nprefixes = (.*?)]"), quoted(page, "\nkeep = (.*?)]"));
-        String recipe = page.substring(page.indexOf("**[" + framework + "]"));
+        String recipe = page.substring(page.indexOf("### " + framework));
         byte[] key = (found(recipe, beginning) + rest).getBytes(UTF_8);
 
         assertThat(cached.matches(key, 0, key.length)).isEqualTo(isPage);
