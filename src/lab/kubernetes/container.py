@@ -16,6 +16,7 @@ from sandbox import Sandbox
 
 Process = subprocess.Popen[bytes]
 USER = 10001
+VARIABLE = re.compile(r"\$\((\w+)\)")
 
 
 class Container:
@@ -79,7 +80,7 @@ class Container:
     def start(self) -> Process:
         pod, env = self.pod, self.environment()
         words: list[str] = self.spec.get("command", [self.spec["image"].split(":")[0]]) + self.spec.get("args", [])
-        command = [re.sub(r"\$\((\w+)\)", lambda found: env.get(found[1], found[0]), word) for word in words]
+        command = [VARIABLE.sub(lambda found: env.get(found[1], found[0]), word) for word in words]
         with_env = ["/usr/bin/env", "-i"] + [f"{key}={value}" for key, value in env.items()]
         root = pod.home / f"root-{self.name}-{self.starts}"
         script = [f"hostname {pod.name}", *self.make_root(root),
