@@ -130,6 +130,7 @@
       <artifactId>gson</artifactId>
       <version>${gson.version}</version>
       <!-- the controller talks to Kubernetes, and the lab to a browser -->
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.teavm</groupId>

@@ -7,6 +7,7 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
+      activeDeadlineSeconds: 43200 # a job that hangs would prevent all later backups
       template:
         metadata:
           labels: {{ include "ringleader.labels" (list . "backup") }}
@@ -18,13 +19,16 @@ spec:
               {{- include "ringleader.container" . | nindent 14 }}
               command: [sh, -ec]
               # Only a verified backup replaces an older backup. The name of the cluster keeps the files of two clusters apart.
+              # A manual job may run at the same time, so temporary files of other pods stay until their deadline has passed.
               args:
                 - |
                   name=/backups/{{ include "ringleader.cluster" . }}
-                  rm -f "$name".new*
-                  ringleader backup --config /etc/ringleader/cluster.toml --out "$name.new"
-                  ringleader verify "$name.new"
-                  mv "$name.new" "$name.$(date +%a).backup"
+                  new=$name.new.$HOSTNAME
+                  trap 'rm -f "$new"*' EXIT
+                  find /backups/ -maxdepth 1 -path "$name.new*" -mmin +720 -delete
+                  ringleader backup --config /etc/ringleader/cluster.toml --out "$new"
+                  ringleader verify "$new"
+                  mv "$new" "$name.$(date +%a).backup"
               resources: {{ toJson .Values.backup.resources }}
               volumeMounts: {{- include "ringleader.mounts" . | nindent 16 }}
                 - { name: file, mountPath: /etc/ringleader, readOnly: true }

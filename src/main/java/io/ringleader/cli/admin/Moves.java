@@ -23,7 +23,7 @@ public record Moves(int partitions, List<Integer> unsettled, int learners, long 
     private static final long POLL_MILLIS = 500;
     private static final int BAR_CELLS = 30;
 
-    static Moves of(Ring ring, List<NodeReport> reports) {
+    public static Moves of(Ring ring, List<NodeReport> reports) {
         List<Integer> unsettled = new ArrayList<>();
         int learners = 0;
         long leftBytes = 0;

@@ -119,7 +119,7 @@ public record NodeReport(
     }
 
     /** Returns the random id of the node's cluster; empty like {@link #processId}, and if the node is new. */
-    Optional<String> clusterId() {
+    public Optional<String> clusterId() {
         return clusterIdIn(settings);
     }
 

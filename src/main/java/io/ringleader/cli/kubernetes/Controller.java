@@ -1,6 +1,5 @@
 package io.ringleader.cli.kubernetes;
 
-import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.RingClient;
@@ -15,7 +14,9 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,8 +71,25 @@ final class Controller {
         if (wanted.checked().isPresent()) {
             reports.addAll(ask(targets, wanted.config()));
         }
-        Members.requireOneCluster(reports);
+        requireOneCluster(release.names(), reports);
         return new Observed(set, file, pods, reports);
+    }
+
+    /** Disks outlive their release, so a new pod may find the disk of an earlier cluster with the same name. */
+    static void requireOneCluster(Names names, List<NodeReport> reports) {
+        Map<String, List<String>> clusters = new LinkedHashMap<>();
+        for (NodeReport report : reports) {
+            String pod = names.pod(report.id());
+            report.clusterId()
+                    .filter(id -> !report.isReplaced())
+                    .ifPresent(id -> clusters.computeIfAbsent(id, unused -> new ArrayList<>())
+                            .add(pod + " with the claim data-" + pod));
+        }
+        if (clusters.size() > 1) {
+            throw new CommandFailedException("these groups of pods have the disks of different clusters: "
+                    + clusters.values() + ". Find out which group is left from an earlier cluster. If you do not need"
+                    + " its data, delete its claims and then its pods. See \"A lost disk\" in docs/kubernetes.md.");
+        }
     }
 
     private static List<NodeReport> ask(List<NodeTarget> targets, ClusterConfig config) throws InterruptedException {

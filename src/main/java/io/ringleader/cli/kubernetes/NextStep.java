@@ -2,6 +2,7 @@ package io.ringleader.cli.kubernetes;
 
 import io.ringleader.cli.admin.ClusterFacts;
 import io.ringleader.cli.admin.ClusterReport;
+import io.ringleader.cli.admin.Moves;
 import io.ringleader.cli.admin.RingChange;
 import io.ringleader.cli.admin.SettingsChange;
 import io.ringleader.cli.admin.UpgradeAdvice;
@@ -27,14 +28,34 @@ record NextStep(Wanted wanted, Observed seen) {
         }
         return new Objections(wanted, seen)
                 .first()
-                .<Action>map(Action.Refuse::new)
+                .map(reason -> restorePods().orElse(new Action.Refuse(reason)))
                 .orElseGet(() -> seen.file().map(this::maintain).orElseGet(this::install));
+    }
+
+    /** Undoes {@code kubectl scale} even while the values are refused. */
+    private Optional<Action> restorePods() {
+        int size = podsToKeep();
+        return seen.file()
+                .filter(file -> size > seen.set().size())
+                .map(file -> new Action.SetPods(size, file.revision()));
+    }
+
+    /**
+     * Keeps all nodes of the file while a partition moves or has no leader. Suppose a ring of three is in force, but nodes
+     * 4 and 5 still vote: if {@code kubectl scale} ends their pods, only the file remembers them.
+     */
+    private int podsToKeep() {
+        boolean isSettled = seen.ring()
+                .filter(ring -> Moves.of(ring.ring(), seen.reports()).unsettled().isEmpty())
+                .isPresent();
+        int listed = seen.file().map(file -> file.ring().nodes().size()).orElse(0);
+        return Math.max(seen.set().size(), isSettled ? 0 : listed);
     }
 
     /** The pods wait for their file, so the first ring can have the zones of their machines. */
     private Action install() {
         return providePods(wanted.nodes(), NodeFile.FIRST_REVISION)
-                .or(() -> ZoneChoice.of(wanted, seen)
+                .or(() -> ZoneChoice.of(wanted.nodes(), seen)
                         .map(zones -> new Action.WriteFile(new NodeFile(
                                 wanted.settings(), NodeFile.FIRST_REVISION, wanted.ring(1, zones::zoneOf)))))
                 .orElseGet(() -> new Action.Wait("Not all pods have a machine yet."));
@@ -57,9 +78,9 @@ record NextStep(Wanted wanted, Observed seen) {
                 .orElse(silence);
     }
 
-    /** Adds the nodes that will join the ring, and the nodes that have left it but still have a pod. */
+    /** Adds the nodes that will join the ring, and the nodes that have left it but keep their pod. */
     private RingRecord withAllPods(RingRecord ring) {
-        int present = Math.min(seen.set().size(), Wanted.NODES_MAX);
+        int present = Math.min(podsToKeep(), Wanted.NODES_MAX);
         int size = Math.max(Collections.max(ring.nodeIds()), Math.max(wanted.nodes(), present));
         List<Member> all = IntStream.rangeClosed(1, size)
                 .mapToObj(node -> wanted.names().member(node, zoneIn(ring, node)))
@@ -84,8 +105,10 @@ record NextStep(Wanted wanted, Observed seen) {
             return Optional.of(new Action.Wait("Kubernetes has not noticed the change of the StatefulSet yet."));
         }
         // The probe alone does not decide. Suppose a node still copies one partition: other partitions may need its vote.
+        // Silence proves nothing either, because the node may only be slow. A pod that crashes is WAITING between its tries.
         return seen.outdated().stream()
-                .filter(pod -> pod.phase() == Phase.WAITING || pod.phase() == Phase.STARTING)
+                .filter(pod -> pod.phase() == Phase.WAITING
+                        || (pod.phase() == Phase.STARTING && seen.answer(pod.node()).isPresent()))
                 .filter(pod -> !seen.serves(pod.node()))
                 .findFirst()
                 .map(Action.Delete::new);
@@ -93,12 +116,17 @@ record NextStep(Wanted wanted, Observed seen) {
 
     private Action change(RingRecord ring) {
         List<String> absences = absences(wanted.config().ringRecord().nodeIds());
-        Optional<ZoneChoice> zones = ZoneChoice.of(wanted, seen);
+        Optional<ZoneChoice> zones = ZoneChoice.of(wanted.nodes(), seen);
         if (!absences.isEmpty() || zones.isEmpty()) {
             return new Action.Wait("Not all nodes are up. " + String.join(" ", absences));
         }
         RingRecord next = wanted.ring(ring.version() + 1, zones.get()::zoneOf);
-        if (!wanted.ring(ring.version(), node -> zoneIn(ring, node)).equals(ring)) {
+        if (isUnsafeShrink(ring, next)) {
+            return new Action.Refuse("With " + wanted.nodes() + " nodes, one machine would hold a majority of a"
+                    + " partition. Keep " + ring.nodes().size() + " nodes, and first spread the pods "
+                    + wanted.names().pod(1) + " to " + wanted.names().pod(wanted.nodes())
+                    + " over more machines. See \"Zones\" in docs/kubernetes.md.");
+        } else if (!wanted.ring(ring.version(), node -> zoneIn(ring, node)).equals(ring)) {
             // This step does not wait for the replicas, so the user can cancel a change, or remove a dead node. If the
             // ring does not fit, the new pods may have the memory for it.
             Action apply = apply(ring, next);
@@ -114,6 +142,20 @@ record NextStep(Wanted wanted, Observed seen) {
                 .orElseGet(() -> zones.get().isSafer(next, ring)
                         ? apply(ring, next)
                         : new Action.Done(ring, zones.get().warning(ring)));
+    }
+
+    /** A ring with a dead node is not safe either, so such a node may always be removed. */
+    private boolean isUnsafeShrink(RingRecord ring, RingRecord next) {
+        int last = Collections.max(ring.nodeIds());
+        return last > wanted.nodes()
+                && ring.nodeIds().stream().allMatch(node -> seen.serves(node) || isReady(node))
+                && ZoneChoice.of(last, seen)
+                        .filter(zones -> zones.survivesAnyMachine(ring) && !zones.survivesAnyMachine(next))
+                        .isPresent();
+    }
+
+    private boolean isReady(int node) {
+        return seen.pod(node).filter(pod -> pod.phase() == Phase.READY).isPresent();
     }
 
     private Action apply(RingRecord ring, RingRecord next) {
@@ -144,7 +186,7 @@ record NextStep(Wanted wanted, Observed seen) {
         for (NodeReport report : reports) {
             String name = wanted.names().pod(report.id());
             report.diskTrouble().ifPresent(trouble -> reasons.add(name + ": " + trouble + "."));
-            if (ring.has(report.id()) && !seen.pod(report.id()).map(Pod::phase).equals(Optional.of(Phase.READY))) {
+            if (ring.has(report.id()) && !isReady(report.id())) {
                 reasons.add(name + " is not ready.");
             }
         }

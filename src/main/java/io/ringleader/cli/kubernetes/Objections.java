@@ -46,8 +46,12 @@ record Objections(Wanted wanted, Observed seen) {
         return seen.ring()
                 .or(() -> seen.file().map(NodeFile::ring))
                 .filter(ring -> ring.partitions() != wanted.config().partitions())
-                .map(ring -> "The cluster has " + ring.partitions()
-                        + " partitions, and their number is fixed when a cluster is created.");
+                .map(ring -> seen.ring().isPresent()
+                        ? "The cluster has " + ring.partitions()
+                                + " partitions, and their number is fixed when a cluster is created."
+                        : "The chart was installed with " + ring.partitions() + " partitions, and no node tells how"
+                                + " many the disks have. If they have " + wanted.config().partitions()
+                                + ", uninstall the chart, and install it again with these values. The disks stay.");
     }
 
     private Optional<String> needsOutage(ClusterConfig before) {
@@ -91,7 +95,7 @@ record Objections(Wanted wanted, Observed seen) {
     /** Returns the room for the items of the fullest node, now or in the wanted ring, and for a copy of a partition. */
     private long neededBytes(RingRecord inForce) {
         long[] sizes = Moves.partitionBytes(inForce.partitions(), seen.reports());
-        RingRecord next = ZoneChoice.of(wanted, seen)
+        RingRecord next = ZoneChoice.of(wanted.nodes(), seen)
                 .map(zones -> wanted.ring(inForce.version(), zones::zoneOf))
                 .orElse(inForce);
         long itemBytes = RingPlan.of(inForce.ring(), next.ring()).holdings(sizes).stream()

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /**
  * Chooses the zones of the ring.
  *
- * @param machines where the pod of each wanted node is
+ * @param machines where the pod of each node is
  */
 record ZoneChoice(Map<Integer, Machine> machines) {
     private static final int ZONES_MIN = 3;
@@ -30,15 +30,15 @@ record ZoneChoice(Map<Integer, Machine> machines) {
         MACHINE
     }
 
-    /** Returns nothing until the pods of all wanted nodes have machines. */
-    static Optional<ZoneChoice> of(Wanted wanted, Observed seen) {
+    /** Returns nothing until the pods of the nodes 1 to {@code nodes} have machines. */
+    static Optional<ZoneChoice> of(int nodes, Observed seen) {
         Map<Integer, Machine> machines = new TreeMap<>();
         for (Pod pod : seen.pods()) {
-            if (pod.node() <= wanted.nodes() && pod.phase() != Phase.TERMINATING) {
+            if (pod.node() <= nodes && pod.phase() != Phase.TERMINATING) {
                 pod.machine().ifPresent(machine -> machines.put(pod.node(), machine));
             }
         }
-        return machines.size() == wanted.nodes() ? Optional.of(new ZoneChoice(machines)) : Optional.empty();
+        return machines.size() == nodes ? Optional.of(new ZoneChoice(machines)) : Optional.empty();
     }
 
     /** Returns the zone of the node's machine if the machines are in three zones, and otherwise its name. */
@@ -63,6 +63,10 @@ record ZoneChoice(Map<Integer, Machine> machines) {
      */
     boolean isSafer(RingRecord ring, RingRecord inForce) {
         return risk(ring).compareTo(risk(inForce)) < 0;
+    }
+
+    boolean survivesAnyMachine(RingRecord ring) {
+        return risk(ring) != Risk.MACHINE;
     }
 
     Optional<String> warning(RingRecord ring) {

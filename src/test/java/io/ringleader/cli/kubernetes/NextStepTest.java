@@ -1,9 +1,13 @@
 package io.ringleader.cli.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.kubernetes.Observed.Machine;
 import io.ringleader.config.Schema;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -20,6 +24,10 @@ class NextStepTest {
     enum Mistake {
         TYPO("cluster.raeds", world -> world.want(5, World.SETTINGS + "cluster.raeds = \"local\"")),
         PARTITIONS("has 8 partitions", world -> world.want(5, World.SETTINGS.replace("= 8", "= 16"))),
+        PARTITIONS_OF_THE_FILE("install it again", world -> {
+            world.dead.addAll(world.pods.keySet());
+            world.want(3, World.SETTINGS.replace("= 8", "= 16"));
+        }),
         REPLICAS("at least 3", world -> world.want(5, World.SETTINGS + "cluster.replicas = 1")),
         TINY_MEMORY("at least 256 MiB", world -> world.memoryBytes = 100 * World.MIB),
         EMPTY_SECRET("Secret is empty", world -> world.file = Optional.empty()),
@@ -72,7 +80,7 @@ class NextStepTest {
 
     private static void disturb(World world, Random random) {
         int node = 1 + random.nextInt(6);
-        switch (random.nextInt(8)) {
+        switch (random.nextInt(11)) {
             case 0 -> world.dead.add(node);
             case 1 -> world.behind.add(node);
             case 2 -> world.pods.remove(node);
@@ -80,6 +88,8 @@ class NextStepTest {
                 world.image = node == 1 ? World.BROKEN : "image " + node % 2;
                 world.want(3 + random.nextInt(4), random.nextBoolean() ? World.SETTINGS : PROTECTED);
             }
+            case 5 -> world.slow.add(node);
+            case 6 -> world.scale(node - 1);
             default -> world.revive();
         }
     }
@@ -187,6 +197,61 @@ class NextStepTest {
         world.dead.add(4);
         world.want(3, PROTECTED);
         assertThat(world.settle()).isInstanceOf(Action.Done.class);
+    }
+
+    @Property
+    void votersThatAreScaledAwayDuringAShrinkReturn(
+            @ForAll @IntRange(max = 4) int replicas, @ForAll boolean isRefused) {
+        World world = new World().install(5);
+        world.want(3, World.SETTINGS);
+        assertThat(world.step()).isInstanceOf(Action.ApplyRing.class);
+        world.want(3, World.SETTINGS + (isRefused ? "cluster.raeds = 1" : ""));
+        world.scale(replicas);
+        for (int round = 0; round < 4; round++) {
+            world.advancePods();
+            world.step();
+        }
+        assertThat(world.pods).hasSize(5);
+        assertThat(world.settle()).isInstanceOf(isRefused ? Action.Refuse.class : Action.Done.class);
+    }
+
+    @Property
+    void aShrinkIsRefusedOnlyIfItMakesASafeRingUnsafe(
+            @ForAll boolean hasOneMachine, @ForAll boolean isDead, @ForAll boolean isSlow) {
+        World world = new World();
+        world.scheduler = node -> new Machine("machine-" + (hasOneMachine ? 0 : Math.max(node, 2)), "");
+        world.install(4);
+        world.dead.add(isDead ? 4 : 0);
+        world.slow.add(isSlow ? 4 : 0);
+        world.advancePods();
+        world.image = "second";
+        world.want(3, World.SETTINGS);
+        assertThat(world.settle()).isInstanceOf(hasOneMachine || isDead ? Action.Done.class : Action.Refuse.class);
+    }
+
+    @Example
+    void aSilentPodThatCatchesUpStays() {
+        World world = new World().install(3);
+        world.pods.remove(2);
+        world.behind.add(2);
+        world.slow.add(2);
+        world.settle();
+        world.image = "second";
+        assertThat(world.settle()).isInstanceOf(Action.Wait.class);
+        assertThat(world.writes).isEmpty();
+    }
+
+    @Example
+    void theClaimsOfDifferentClustersAreNamed() {
+        Names names = new Names("cache", "db");
+        Controller.requireOneCluster(names, List.of(report(1, "7"), report(2, "7"), report(3, "0")));
+        assertThatThrownBy(() -> Controller.requireOneCluster(names, List.of(report(1, "7"), report(4, "8"))))
+                .hasMessageContaining("data-cache-0], [cache-3 with the claim data-cache-3]");
+    }
+
+    private static NodeReport report(int node, String cluster) {
+        return new NodeReport(
+                node, "", Optional.empty(), Map.of("cluster_id", cluster), Map.of(), Map.of(), Optional.empty());
     }
 
     @Example

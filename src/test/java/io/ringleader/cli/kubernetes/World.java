@@ -38,6 +38,8 @@ final class World {
     final Set<Integer> dead = new HashSet<>();
     /** These nodes serve, but are not caught up. */
     final Set<Integer> behind = new HashSet<>();
+    /** These nodes serve, but do not answer the controller in time. */
+    final Set<Integer> slow = new HashSet<>();
 
     final List<Action> writes = new ArrayList<>();
     IntFunction<Machine> scheduler = node -> new Machine("machine-" + node % 3, "zone-" + node % 3);
@@ -69,6 +71,12 @@ final class World {
         wanted = Wanted.check(NAMES, "values " + ++setVersion, nodes, text);
     }
 
+    /** Does what {@code kubectl scale} does. */
+    void scale(int replicas) {
+        size = replicas;
+        setVersion++;
+    }
+
     /** Lets time pass until the controller is done or refuses, or for a long time. Returns its last step. */
     Action settle() {
         for (int round = 0; true; round++) {
@@ -87,6 +95,10 @@ final class World {
         if (step instanceof Action.Evict) {
             assertThat(ring.nodeIds()).as("in step").allMatch(node -> serves(node) && !behind.contains(node));
             assertThat(isPlaced()).as("no replica moves").isTrue();
+        } else if (step instanceof Action.WriteFile write && placed != null) {
+            assertThat(placed.nodes())
+                    .as("each node with data stays in the file")
+                    .allMatch(node -> write.file().ring().has(node) || placed.replicaCount(node) == 0);
         }
         take(step, seen);
         return step;
@@ -166,6 +178,7 @@ final class World {
         dead.stream().filter(pods::containsKey).forEach(node -> enter(node, Phase.WAITING));
         dead.clear();
         behind.clear();
+        slow.clear();
     }
 
     private String revision() {
@@ -208,7 +221,7 @@ final class World {
     }
 
     private NodeReport report(int node) {
-        if (ring == null || !runs(node)) {
+        if (ring == null || !runs(node) || slow.contains(node)) {
             return NodeReport.silent(node, "", "down");
         }
         Map<String, String> raft = new HashMap<>();
