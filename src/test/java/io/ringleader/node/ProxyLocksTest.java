@@ -115,6 +115,26 @@ class ProxyLocksTest {
         throw new AssertionError("The ring has no such partitions.");
     }
 
+    /** The last COMMIT is still in flight, so both partitions seem silent, and the proxy asks one after the other. */
+    @Test
+    void aProxyCommitsEvenIfAllVotesTakeLongerThanTheProxyMayWait() {
+        start(3, 2);
+        SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
+        for (int node : cluster.nodes()) {
+            cluster.world().delayLink(proxy.host, SimCluster.host(node), 450);
+            cluster.world().delayLink(SimCluster.host(node), proxy.host, 450);
+            cluster.nodes().stream()
+                    .filter(peer -> peer != node)
+                    .forEach(peer -> cluster.world().delayLink(SimCluster.host(node), SimCluster.host(peer), 450));
+        }
+        cluster.runMillis(30_000);
+        TextClient client = proxy.client();
+        for (int i = 0; i < 4; i++) {
+            assertThat(client.ask(transaction())).isEqualTo("STORED");
+            cluster.runMillis(1_500);
+        }
+    }
+
     @Test
     void aProxyWithdrawsItsSecondAttemptBeforeALeaderPinsTheVote() {
         List<Integer> failing = startWithTwoStrangers();
