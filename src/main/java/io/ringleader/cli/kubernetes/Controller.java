@@ -117,7 +117,9 @@ final class Controller {
             say(Level.INFO, "Wrote the file for nodes " + write.file().ring().nodeIds() + ".");
         } else if (step instanceof Action.SetPods pods) {
             release.setPods(set, pods.size(), pods.fileRevision());
-            say(Level.INFO, "Asked for " + pods.size() + " pods with revision " + pods.fileRevision() + " of the file.");
+            say(
+                    Level.INFO,
+                    "Asked for " + pods.size() + " pods with revision " + pods.fileRevision() + " of the file.");
         } else if (step instanceof Action.Delete delete) {
             release.delete(delete.pod());
             say(Level.INFO, "Replacing " + release.names().pod(delete.pod().node()) + ", which has not started.");

@@ -9,8 +9,8 @@ import io.ringleader.cli.admin.UpgradeAdvice;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.kubernetes.Observed.Phase;
 import io.ringleader.cli.kubernetes.Observed.Pod;
-import io.ringleader.config.RingRecord.Member;
 import io.ringleader.config.RingRecord;
+import io.ringleader.config.RingRecord.Member;
 import io.ringleader.config.Settings;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,8 +23,9 @@ import java.util.stream.IntStream;
 record NextStep(Wanted wanted, Observed seen) {
     Action choose() {
         if (!seen.set().checksum().equals(wanted.checksum())) {
-            return new Action.Wait("The StatefulSet has other values than this controller. If this lasts, Kubernetes has"
-                    + " refused the StatefulSet. For example, the size and class of the storage are fixed.");
+            return new Action.Wait(
+                    "The StatefulSet has other values than this controller. If this lasts, Kubernetes has"
+                            + " refused the StatefulSet. For example, the size and class of the storage are fixed.");
         }
         return new Objections(wanted, seen)
                 .first()
@@ -46,7 +47,8 @@ record NextStep(Wanted wanted, Observed seen) {
      */
     private int podsToKeep() {
         boolean isSettled = seen.ring()
-                .filter(ring -> Moves.of(ring.ring(), seen.reports()).unsettled().isEmpty())
+                .filter(ring ->
+                        Moves.of(ring.ring(), seen.reports()).unsettled().isEmpty())
                 .isPresent();
         int listed = seen.file().map(file -> file.ring().nodes().size()).orElse(0);
         return Math.max(seen.set().size(), isSettled ? 0 : listed);
@@ -104,11 +106,14 @@ record NextStep(Wanted wanted, Observed seen) {
         } else if (seen.set().podRevision().isEmpty()) {
             return Optional.of(new Action.Wait("Kubernetes has not noticed the change of the StatefulSet yet."));
         }
-        // The probe alone does not decide. Suppose a node still copies one partition: other partitions may need its vote.
-        // Silence proves nothing either, because the node may only be slow. A pod that crashes is WAITING between its tries.
+        // The probe alone does not decide. Suppose a node still copies one partition: other partitions may need its
+        // vote.
+        // Silence proves nothing either, because the node may only be slow. A pod that crashes is WAITING between its
+        // tries.
         return seen.outdated().stream()
                 .filter(pod -> pod.phase() == Phase.WAITING
-                        || (pod.phase() == Phase.STARTING && seen.answer(pod.node()).isPresent()))
+                        || (pod.phase() == Phase.STARTING
+                                && seen.answer(pod.node()).isPresent()))
                 .filter(pod -> !seen.serves(pod.node()))
                 .findFirst()
                 .map(Action.Delete::new);

@@ -50,7 +50,8 @@ record Objections(Wanted wanted, Observed seen) {
                         ? "The cluster has " + ring.partitions()
                                 + " partitions, and their number is fixed when a cluster is created."
                         : "The chart was installed with " + ring.partitions() + " partitions, and no node tells how"
-                                + " many the disks have. If they have " + wanted.config().partitions()
+                                + " many the disks have. If they have "
+                                + wanted.config().partitions()
                                 + ", uninstall the chart, and install it again with these values. The disks stay.");
     }
 

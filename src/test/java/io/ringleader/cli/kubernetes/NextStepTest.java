@@ -112,7 +112,8 @@ class NextStepTest {
         world.scheduler = node -> new Machine("m".repeat(80) + node % 3, zones == 0 ? "" : "zone-" + node % 3 % zones);
         world.install(nodes);
         assertThat(world.mostOnOneMachine()).isOne();
-        assertThat(world.ring.nodes()).allMatch(node -> node.zone().orElseThrow().startsWith(zones == 3 ? "z" : "m"));
+        assertThat(world.ring.nodes())
+                .allMatch(node -> node.zone().orElseThrow().startsWith(zones == 3 ? "z" : "m"));
     }
 
     @Property

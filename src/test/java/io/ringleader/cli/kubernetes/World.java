@@ -150,7 +150,9 @@ final class World {
                 enter(node, Phase.READY);
             }
         }
-        if (ring == null && file.isPresent() && file.get().ring().nodeIds().stream().allMatch(this::runs)) {
+        if (ring == null
+                && file.isPresent()
+                && file.get().ring().nodeIds().stream().allMatch(this::runs)) {
             assertThat(file.get().ring().version()).isOne();
             ring = file.get().ring();
             placed = ring.ring();
