@@ -10,6 +10,8 @@ import io.ringleader.ring.Ring;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When leaders end the transactions of a proxy, and when they leave them alone. */
 class ProxyLocksTest {
@@ -139,11 +141,26 @@ class ProxyLocksTest {
     void aProxyWithdrawsItsSecondAttemptBeforeALeaderPinsTheVote() {
         List<Integer> failing = startWithTwoStrangers();
         SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
-        failing.forEach(node -> cluster.syncDelay(node, 1_200));
-        lockThrough(proxy);
-        cluster.runMillis(2_000);
-        assertThat(isLocked()).isTrue();
+        Ring ring = cluster.ring().ring();
+        List<Integer> slow = ring.replicas(first).stream()
+                .filter(node -> !ring.replicas(other).contains(node))
+                .toList();
+        slow.forEach(node -> cluster.syncDelay(node, 1_200));
+        proxy.client().send(transaction(), answer -> {});
+        cluster.runMillis(1_150); // the first attempt is withdrawn
+        slow.forEach(node -> cluster.syncDelay(node, 0));
         failing.forEach(cluster::crashSilently);
+        cluster.runMillis(500);
+        assertThat(isLocked()).isTrue();
         assertThat(millisUntilFree()).isLessThan(2_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_100, 1_300, 1_600})
+    void aProxyCommitsEvenIfOnePartitionHasSlowDisks(int syncMillis) {
+        List<Integer> slow = startWithTwoStrangers();
+        TextClient client = new SimProxy(cluster, 1).awaitReady().client();
+        slow.forEach(node -> cluster.syncDelay(node, syncMillis));
+        assertThat(client.ask(transaction())).isEqualTo("STORED");
     }
 }

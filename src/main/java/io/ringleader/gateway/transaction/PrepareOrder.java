@@ -38,7 +38,7 @@ final class PrepareOrder {
         this.plan = plan;
     }
 
-    /** @param wasTooSlow whether the votes took longer than any attempt may wait */
+    /** @param wasTooSlow whether a late vote would probably be too late for the next attempt, too */
     void onDead(TransactionAttempt dead, boolean wasTooSlow) {
         dead.busy().forEach(contended::set);
         slow = wasTooSlow && dead.refusedKey() == null ? dead.late() : NONE;
