@@ -12,6 +12,7 @@ import io.ringleader.lab.sim.workload.RivalHistory.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -22,6 +23,8 @@ import java.util.stream.IntStream;
 public final class Rivals extends PausingClients<SimCluster> {
     /** No other workload uses the keys with this number and the next few numbers. */
     private static final int FIRST_KEY = 72;
+
+    private static final long KEEP_ALIVE_MILLIS = 200;
 
     /** The kinds of transactions. */
     public enum Move {
@@ -131,6 +134,7 @@ public final class Rivals extends PausingClients<SimCluster> {
         Consumer<String> onAnswer = answer -> {
             answers.add(answer);
             if (answers.size() < 2) {
+                keepAlive(client, () -> answers.size() < 2);
                 return;
             }
             twin.close();
@@ -143,6 +147,15 @@ public final class Rivals extends PausingClients<SimCluster> {
         };
         commit(twin, transaction, request, onAnswer);
         commit(client, transaction, request, onAnswer);
+    }
+
+    /** A gateway closes an idle connection, and the client is idle while its twin waits for an answer. */
+    private void keepAlive(TextClient client, BooleanSupplier isWaiting) {
+        cluster.world().after(KEEP_ALIVE_MILLIS, () -> {
+            if (isRacing && isWaiting.getAsBoolean() && client.waiting() == 0) {
+                send(client, "version", answer -> keepAlive(client, isWaiting));
+            }
+        });
     }
 
     private int anyReadyServer() {
