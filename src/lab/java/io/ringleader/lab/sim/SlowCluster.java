@@ -61,7 +61,7 @@ record SlowCluster(Fault slowness, boolean losesLeaders) {
 
     /**
      * Requires that each node and proxy serves without any error. No commands of other clients may be left, because they
-     * can overload a slow cluster: each locked key delays a whole batch of reads by another round trip.
+     * can overload a slow cluster.
      */
     static void requireService(SimCluster cluster, Random random) {
         List<Integer> servers = Stream.concat(cluster.nodes().stream(), cluster.proxies().all().stream())

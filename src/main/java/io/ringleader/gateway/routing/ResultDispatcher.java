@@ -20,7 +20,7 @@ public final class ResultDispatcher {
     private final OldLocks oldLocks;
 
     /**
-     * What has happened to the first commands of a batch.
+     * The outcome of the first commands of a batch.
      *
      * @param count how many commands have left the batch
      * @param refused the commands among them that had no effect, and must be sent again

@@ -37,7 +37,7 @@ final class Rivalry {
     private static final long FOLLOW_NANOS = 100_000;
     /** Insisting rivals learn at the same moment that a key is free. The oldest tries this much before the youngest. */
     private static final double INSISTING_ROUNDS = 0.1;
-    /** A transaction that does not insist pauses for at least this long, so that it comes after those that do. */
+    /** Other transactions pause for at least this long, so that the insisting transactions go first. */
     private static final double YIELDING_ROUNDS = 0.25;
 
     // The random part of the first pause
@@ -90,7 +90,7 @@ final class Rivalry {
 
     /**
      * Returns whether the transaction also reserves the keys that it only checks. That keeps other checks of these keys
-     * out, so it does so only after the changed keys were free.
+     * out, so the transaction reserves them only after the changed keys were free.
      */
     boolean reservesChecks() {
         return vainTries > 0;
