@@ -70,7 +70,9 @@ class OtherReleaseIT {
         KeptFiles.unpack(KeptFiles.trash(commit), kept);
         Files.move(kept.resolve("data"), node.data);
         cluster.start();
-        node.awaitLog("All nodes run release");
+        if (!commit.equals("e0efea9b")) { // its data has the newest version of the cluster already
+            node.awaitLog("All nodes run release");
+        }
         Processes.Ended backup = processes.ringleader(
                 "backup", "--data", node.data + "/trash", "--before-flush", "--out", kept + "/before.backup");
         assertThat(backup.output()).contains("has 10 items");

@@ -538,7 +538,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         long nowNanos = clock.monotonicNanos();
         Rivalry rivalry = transaction.rivalry;
         rivalry.onLost(dead.beganNanos, nowNanos);
-        // The next PREPARE of a slow partition waits behind an ABORT, and a proxy may not keep other locks for that long.
+        // The next PREPARE of a slow partition waits behind an ABORT, and a proxy may not keep other locks for that
+        // long.
         boolean isProxy = ChannelIds.mayBeProxy(settings.self);
         transaction.order.onDead(dead, isProxy || nowNanos - dead.beganNanos >= voteWaitMaxNanos);
         transaction.attempt = null;
