@@ -8,9 +8,9 @@ public final class LockTimes {
     private LockTimes() {}
 
     /**
-     * At this age at the latest, a proxy withdraws a vote if other votes are missing. The withdrawal must reach the leader
+     * At this age, a proxy withdraws a vote if other votes are missing. The withdrawal must reach the leader
      * before the leader pins the vote. Suppose the missing partition has lost its majority: a pinned vote would keep its
-     * keys locked for the whole outage.
+     * keys locked for the whole outage. {@link TransactionAttempt#loseInterest} has an exception for very slow votes.
      */
     static long proxyWithdraws(long timeout) {
         return leaderPins(timeout) * 7 / 8;

@@ -399,8 +399,8 @@ final class TransactionAttempt implements ResultHandler {
      * of this time. Suppose the leader of partition 1 is near, and a round trip to partition 2 takes two seconds: each attempt
      * would otherwise be withdrawn.
      *
-     * @param maxNanos the limit for the whole wait after the first vote. But the next vote may take a little longer than the
-     *     first vote. A withdrawal would be as slow as that vote, and so come too late anyway
+     * @param maxNanos the limit for the whole wait after the first vote. But a participant that is asked only after the
+     *     first vote may take a little longer than that vote. Otherwise a slow cluster could never commit in this order
      * @param hasWithdrawn whether the transaction has withdrawn a vote before
      * @return whether this call has withdrawn a vote
      */
@@ -413,7 +413,8 @@ final class TransactionAttempt implements ResultHandler {
                 if (withdrawAtNanos.isEmpty()) {
                     long mostNanos = coordinator.lockWaitMillis() * Clock.NANOS_PER_MILLI / 2;
                     long moreNanos = hasWithdrawn ? mostNanos : Math.min(mostNanos, nowNanos - beganNanos);
-                    long limitNanos = Math.max(maxNanos, (nowNanos - beganNanos) * 9 / 8);
+                    long nextVoteNanos = order.size() > 1 ? (nowNanos - beganNanos) * 9 / 8 : 0;
+                    long limitNanos = Math.max(maxNanos, nextVoteNanos);
                     withdrawAtNanos = OptionalLong.of(nowNanos + Math.min(limitNanos, voteWaitNanos + moreNanos));
                 }
                 if (nowNanos < withdrawAtNanos.getAsLong()) {
