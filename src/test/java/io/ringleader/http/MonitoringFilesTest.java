@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
 
@@ -69,6 +70,7 @@ class MonitoringFilesTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void eachAlertFiresWhenItShould() throws Exception {
         String tests = Files.readString(TESTS);

@@ -15,6 +15,7 @@ import java.util.function.IntFunction;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** {@link World} checks at each step that no serving node stops too early, and that no data loses its pod. */
@@ -47,6 +48,7 @@ class NextStepTest {
     }
 
     /** A second controller takes its steps late, perhaps for earlier values. */
+    @Tag("long")
     @Property(tries = 60)
     void afterAnyChangesAndFailuresTheClusterSafelyReachesTheLastValues(@ForAll long seed) {
         Random random = new Random(seed);
