@@ -112,7 +112,9 @@ public final class Bystanders extends PausingClients<SimCluster> {
         long sentMillis = cluster.nowMillis();
         clients[client].send(command, answer -> {
             long waitedMillis = cluster.nowMillis() - sentMillis;
-            if (waitedMillis > waitMaxMillis || answer.contains("ERROR") || answer.equals(TextClient.LOST)) {
+            // The check Answers decides whether the memory was full.
+            boolean hasFailed = answer.contains("ERROR") && !answer.startsWith("SERVER_ERROR out of memory");
+            if (waitedMillis > waitMaxMillis || hasFailed || answer.equals(TextClient.LOST)) {
                 throw cluster.failure("A bystander waits for the locks of other clients: " + SimCluster.host(gateway)
                         + " answers " + answer.lines().toList() + " to "
                         + command.lines().toList() + " after "
