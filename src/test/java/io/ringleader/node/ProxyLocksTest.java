@@ -74,6 +74,23 @@ class ProxyLocksTest {
     }
 
     @Test
+    void aRelayReturnsTheResultOfAReadThatOtherReadsHaveOvertaken() {
+        start(3, 2);
+        int node = cluster.followerOf(first);
+        SimProxy proxy = new SimProxy(
+                        cluster, 1, List.of(cluster.member(node).client()), Map.of(), each -> each.withOnlyServers())
+                .awaitReady();
+        SimProxy holder = new SimProxy(cluster, 2).awaitReady();
+        cluster.nodes().forEach(each -> cluster.world().delayLink(SimCluster.host(each), holder.host, 150));
+        lockThrough(holder);
+        TextClient waiter = proxy.client();
+        waiter.send("get " + cluster.keyOf(first, 0), answer -> {});
+        cluster.runMillis(90);
+        assertThat(proxy.client().ask("get " + cluster.keyOf(first, 1))).isEqualTo("END");
+        cluster.runUntil(() -> waiter.waiting() == 0, 400, "the read of the locked key is answered");
+    }
+
+    @Test
     void theLocksOfAKilledProxyEndSoonAfterItsOnlyLinkHasClosed() {
         SimProxy proxy = startWithOneLink();
         lockThrough(proxy);

@@ -43,7 +43,12 @@ public final class Relay implements Router.Sender {
 
     private record Source(int origin, int partition, int channelId) {}
 
-    private record Passed(Source source, int from, long requestId, int target, int next) {}
+    /** @param isOvertaken whether a later request has succeeded, so that the missing result says nothing about the route */
+    private record Passed(Source source, int from, long requestId, int target, int next, boolean isOvertaken) {
+        Passed overtaken() {
+            return new Passed(source, from, requestId, target, next, true);
+        }
+    }
 
     private final int self;
     private final Peers peers;
@@ -110,7 +115,7 @@ public final class Relay implements Router.Sender {
         if (ids.size() > ATTEMPTS_MAX) {
             passed.remove(ids.poll());
         }
-        passed.put(id, new Passed(source, request.from(), request.id(), target, next));
+        passed.put(id, new Passed(source, request.from(), request.id(), target, next, false));
         BatchRequest own = new BatchRequest(
                 self, id, request.partition(), request.write(), request.commandCount(), request.bytes());
         if (next == target) {
@@ -134,12 +139,20 @@ public final class Relay implements Router.Sender {
         return relays.stream().filter(node -> node > failed).findFirst().orElse(first);
     }
 
-    /** Forgets the request that this result answers. A success ends all earlier attempts, too. */
+    /**
+     * Forgets the request that this result answers. The success of a write ends all earlier attempts of its channel, too.
+     * Earlier reads stay, because they may belong to another batch, which waits for a lock.
+     */
     private void forget(Source source, BatchResult result) {
         ArrayDeque<Long> ids = attempts.get(source);
         require(ids != null && ids.contains(result.requestId()), "a relay returns each result only once");
-        while (result.status() == BatchResult.Status.OK && ids.getFirst() != result.requestId()) {
-            passed.remove(ids.poll());
+        if (result.status() == BatchResult.Status.OK) {
+            while (source.channelId != 0 && ids.getFirst() != result.requestId()) {
+                passed.remove(ids.poll());
+            }
+            ids.stream()
+                    .takeWhile(id -> id != result.requestId())
+                    .forEach(id -> passed.put(id, passed.get(id).overtaken()));
         }
         ids.remove(result.requestId());
         if (ids.isEmpty()) {
@@ -153,7 +166,7 @@ public final class Relay implements Router.Sender {
     }
 
     private void onFailure(Passed request) {
-        if (nextRelay(request.source, request.from, request.target) == request.next) {
+        if (!request.isOvertaken && nextRelay(request.source, request.from, request.target) == request.next) {
             failedRelay.put(request.target, request.next);
         }
     }
