@@ -27,6 +27,8 @@ final class Witnesses {
     private static final Pattern TEXT_KEY = Pattern.compile("[!-~]+");
     private static final long SERVES_MILLIS = 20_000;
     private static final long AGAIN_MILLIS = 200;
+    /** The locks and records of a transaction with four keys take less than this. */
+    private static final long TRANSACTION_BYTES = 2 << 10;
 
     private final SimCluster cluster;
     private final Random random;
@@ -156,6 +158,11 @@ final class Witnesses {
         some.forEach(key -> written.put(key, value));
     }
 
+    /** Some storms draw a limit for the locks of proxies that is smaller than one transaction. A real limit has megabytes. */
+    private boolean fitsLimitOfProxies(String command) {
+        return !command.startsWith("append ") || cluster.config().limits().proxyStateMaxBytes() >= TRANSACTION_BYTES;
+    }
+
     /** Sends the command to random servers until the answer is no error. */
     String insist(String command) {
         long timeoutMillis = cluster.options().commandTimeoutMillis;
@@ -167,6 +174,7 @@ final class Witnesses {
             int node = cluster.proxies()
                     .draw(random)
                     .filter(cluster.proxies().started()::contains)
+                    .filter(proxy -> fitsLimitOfProxies(command))
                     .orElseGet(() -> Draws.some(random, usable, 1).get(0));
             TextClient client = cluster.clientHost().unjudgedClient(node);
             List<String> answers = new ArrayList<>();
