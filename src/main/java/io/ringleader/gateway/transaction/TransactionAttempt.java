@@ -83,8 +83,13 @@ final class TransactionAttempt implements ResultHandler {
     /** Groups of partitions. The attempt asks a group when all earlier groups have voted. */
     private final List<int[]> order;
 
-    /** The partitions whose votes were missing when the attempt withdrew another vote. */
+    /**
+     * The partitions whose votes were missing when the attempt first withdrew a vote. Empty if even the first vote was
+     * slow, because then the whole cluster is slow.
+     */
     private int[] late = {};
+
+    private boolean wasFirstVoteFast;
 
     private Outcome told = Outcome.OPEN;
     final long beganNanos;
@@ -411,6 +416,7 @@ final class TransactionAttempt implements ResultHandler {
         for (int i = 0; i < partitions.length; i++) {
             if (opInFlight[i] == NONE && prepareSent[i]) {
                 if (withdrawAtNanos.isEmpty()) {
+                    wasFirstVoteFast = nowNanos - beganNanos < voteWaitNanos;
                     long mostNanos = coordinator.lockWaitMillis() * Clock.NANOS_PER_MILLI / 2;
                     long moreNanos = hasWithdrawn ? mostNanos : Math.min(mostNanos, nowNanos - beganNanos);
                     long nextVoteNanos = order.size() > 1 ? (nowNanos - beganNanos) * 9 / 8 : 0;
@@ -422,7 +428,9 @@ final class TransactionAttempt implements ResultHandler {
                 }
                 withdrawAtNanos = OptionalLong.of(nowNanos + voteWaitNanos);
                 Marks.reached("a coordinator withdraws a transaction that waits too long");
-                late = missing();
+                if (wasFirstVoteFast && late.length == 0) {
+                    late = missing();
+                }
                 ballot.ask(i);
                 send(i, Op.WITHDRAW);
                 return true;

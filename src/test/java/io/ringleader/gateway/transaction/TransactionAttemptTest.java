@@ -209,7 +209,11 @@ class TransactionAttemptTest {
     /** Partition 0 has the name. Partition 1 votes later than any attempt may wait. */
     private void loseToSlowPartition() {
         sendNamed();
-        side.vote(side.next(), Vote.YES);
+        loseAfterFirstVote(side.next());
+    }
+
+    private void loseAfterFirstVote(Asked first) {
+        side.vote(first, Vote.YES);
         side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 2);
         side.answerAll(each -> side.vote(each, each.op() == Op.PREPARE ? Vote.YES : Vote.GONE));
         side.world.runMillis(LONGEST_PAUSE_MILLIS);
@@ -222,6 +226,15 @@ class TransactionAttemptTest {
         answer(Op.PREPARE, Vote.YES);
         answer(Op.PREPARE, Vote.YES);
         assertThat(client.heard()).isEqualTo("STORED\r\n");
+    }
+
+    @Test
+    void ifAllPartitionsWereSlowTheNextAttemptAsksThemAtOnce() {
+        sendNamed();
+        Asked first = side.next();
+        side.world.runMillis(ClientSide.ATTEMPT_MILLIS * 9 / 8);
+        loseAfterFirstVote(first);
+        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(0, 1);
     }
 
     @Test
