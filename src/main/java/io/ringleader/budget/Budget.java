@@ -125,6 +125,7 @@ public final class Budget {
     private long peakBytes;
     private long shortages;
     private boolean isServeDue;
+    private boolean hadWaitersAtCheck;
     /** See {@link #allow}. */
     private volatile long allowanceBytes;
 
@@ -227,6 +228,11 @@ public final class Budget {
         return waiters.size();
     }
 
+    /** Returns whether holders wait now, and waited at the last check, too. A short burst ends before the first check. */
+    public boolean hasLastingShortage() {
+        return hadWaitersAtCheck && !waiters.isEmpty();
+    }
+
     /** Returns how often a holder had to wait or was refused. */
     public long shortages() {
         return shortages;
@@ -318,6 +324,7 @@ public final class Budget {
             whileShort.forEach(Runnable::run);
             serveSoon(); // a lane may no longer be stuck, or another budget may have released spare heap
         }
+        hadWaitersAtCheck = !waiters.isEmpty();
         return isShort();
     }
 

@@ -204,7 +204,7 @@ final class InteractiveTransaction implements Budget.Waiter {
             return true;
         }
         wantedBytes = Math.max(wantedBytes, moreBytes);
-        if (commandBudget.waiters() > 0) {
+        if (commandBudget.hasLastingShortage()) {
             giveUp(Outcomes.noRoom(true));
         }
         return false;

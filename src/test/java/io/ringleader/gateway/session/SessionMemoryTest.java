@@ -241,6 +241,22 @@ class SessionMemoryTest extends SessionHarness {
     }
 
     @Test
+    void aWaitingTransactionOutlastsABurstOfOtherCommands() {
+        client.says("begin\r\nget " + key + "\r\n");
+        Asked read = side.next();
+        List<Budget.Claim> ofTransactions = ClientSide.exhaust(open);
+        List<Budget.Claim> ofCommands = ClientSide.exhaust(commands);
+        Budget.Claim burst = commands.claim(() -> {});
+        assertThat(burst.grow(5_000, Budget.ANY)).isFalse();
+        answerWithValues(read, 5_000, 0);
+        burst.release();
+        ofCommands.forEach(Budget.Claim::release);
+        ofTransactions.forEach(Budget.Claim::release);
+        answerWithValues(side.next(), 5_000, 0);
+        assertThat(client.heard()).startsWith("OK\r\nVALUE ");
+    }
+
+    @Test
     void aTransactionThatFindsNoRoomIsNotCommitted() {
         ClientSide.exhaust(open);
         client.says("begin\r\n" + set(key, 100) + "commit\r\n");
