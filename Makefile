@@ -199,7 +199,7 @@ WORKLOAD ?= .*
 NEMESIS ?= .*
 MUTANT ?=
 jepsen: MINUTES = 60
-jepsen: build ## Clients against a nemesis on real nodes, as root (MINUTES=60, WORKLOAD=regex, NEMESIS=regex, MUTANT=name)
+jepsen: build ## Jepsen-style runs on real nodes, as root (MINUTES=60, WORKLOAD=regex, NEMESIS=regex, MUTANT=name)
 	@$(LAB).faults.jepsen.Jepsen --minutes $(MINUTES) \
 		--workload '$(WORKLOAD)' --nemesis '$(NEMESIS)' --mutant '$(MUTANT)' $(ARGS)
 

@@ -3,6 +3,7 @@ package io.ringleader.lab.common;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 
 /** Waits for other processes: checks a condition again and again, up to a deadline. */
 public final class Await {
@@ -17,6 +18,15 @@ public final class Await {
     /** Assertions about other processes. */
     public interface Check {
         void run() throws IOException;
+    }
+
+    /** Nodes or proxies did not begin to serve in time. */
+    public static final class NotReadyError extends AssertionError {
+        private static final long serialVersionUID = 1L;
+
+        private NotReadyError(String message, Throwable cause) {
+            super(message, cause);
+        }
     }
 
     private Await() {}
@@ -37,6 +47,16 @@ public final class Await {
      * @throws AssertionError if the condition does not become true in time. The message says what the test waited for
      */
     public static void until(String what, Duration limit, Condition condition) {
+        poll(what, limit, condition, AssertionError::new);
+    }
+
+    /** Like {@link #until}, but a timeout throws a {@link NotReadyError}. */
+    public static void untilReady(String what, Duration limit, Condition condition) {
+        poll(what, limit, condition, NotReadyError::new);
+    }
+
+    private static void poll(
+            String what, Duration limit, Condition condition, BiFunction<String, Throwable, AssertionError> timeout) {
         long startNanos = System.nanoTime();
         IOException last = null;
         while (true) {
@@ -49,7 +69,7 @@ public final class Await {
                 last = e;
             }
             if (System.nanoTime() - startNanos > limit.toNanos()) {
-                throw new AssertionError("Not within " + limit.toMillis() + " ms: " + what + ".", last);
+                throw timeout.apply("Not within " + limit.toMillis() + " ms: " + what + ".", last);
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new AssertionError("Interrupted while waiting until " + what + ".", last);

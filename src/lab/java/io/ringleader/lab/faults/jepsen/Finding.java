@@ -12,15 +12,24 @@ import java.util.Map;
 record Finding(String name, Validity validity, Map<String, Object> details) {
     /** Jepsen's {@code :valid?}. Later values are worse. */
     enum Validity {
-        VALID("true"),
-        UNKNOWN(":unknown"),
-        INVALID("false");
+        VALID("true", "valid"),
+        UNKNOWN(":unknown", "undecided"),
+        /** The run ended early, because nodes or proxies did not serve in time. Jepsen has no such value. */
+        NOT_READY(":not-ready", "not ready"),
+        INVALID("false", "invalid");
 
         /** The value in EDN. */
         final String edn;
+        /** The value in the manual. */
+        final String words;
 
-        Validity(String edn) {
+        Validity(String edn, String words) {
             this.edn = edn;
+            this.words = words;
+        }
+
+        boolean failsTheCommand() {
+            return this == NOT_READY || this == INVALID;
         }
     }
 

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /**
  * The program behind {@code make jepsen}. Runs the selected workloads under the selected nemeses, or all of them. Ends
- * with 0 if all runs are valid, 1 if one is not, 2 after wrong arguments, and 3 if this machine cannot run it.
+ * with 1 if a run is invalid or not ready, 2 after wrong arguments, 3 if this machine cannot run it, and otherwise 0.
  */
 public final class Jepsen {
     private static final String JAR = "target/ringleader.jar";
@@ -42,7 +42,7 @@ public final class Jepsen {
 
     private static final Duration ATTACKS_MIN = Duration.ofSeconds(20);
     private static final Duration CHECK_LIMIT = Duration.ofSeconds(60);
-    private static final String ROW = "| %-12s | %-18s | %7s | %7s | %6s | %6s | %6s | %-9s | %s%n";
+    private static final String ROW = "| %-12s | %-18s | %7s | %7s | %6s | %6s | %6s | %-10s | %s%n";
 
     private final Settings settings;
     private final List<Result> results = new ArrayList<>();
@@ -180,13 +180,22 @@ public final class Jepsen {
                 System.out.println(title + " not done: " + e.getMessage());
             }
         }
+        Verdicts verdicts = new Verdicts(results);
+        printSummary(verdicts);
         if (settings.writes()) {
-            ManualPage.write(Path.of("docs/jepsen.md"), "jepsen", forTheManual());
+            ManualPage.write(
+                    Path.of("docs/jepsen.md"), "jepsen", forTheManual(verdicts) + verdicts.table() + notDone());
         }
-        return summary();
+        return verdicts.exitCode();
     }
 
-    private String forTheManual() throws IOException {
+    private String notDone() {
+        return unavailable.isEmpty()
+                ? ""
+                : "\nThe machine could not do these runs: " + String.join(", ", unavailable.keySet()) + ".\n";
+    }
+
+    private String forTheManual(Verdicts verdicts) throws IOException {
         String command = "make jepsen MINUTES=" + settings.time().toMinutes()
                 + option("WORKLOAD", settings.workloads().pattern(), ".*")
                 + option("NEMESIS", settings.nemeses().pattern(), ".*")
@@ -194,17 +203,14 @@ public final class Jepsen {
         return String.format(
                 Locale.ROOT,
                 """
-                **Of %d runs, %d were valid, %d invalid and %d undecided.**
+                **%s**
                 They had %,d operations and %d faults, with %d workloads and %d nemeses.
                 In %d runs, the clients used proxies.
                 The commit was %s, and the machine had %s:
 
                     %s ARGS='--seed %d%s%s --write'
                 """,
-                results.size(),
-                count(Validity.VALID),
-                count(Validity.INVALID),
-                count(Validity.UNKNOWN),
+                verdicts.counts(),
                 results.stream().mapToLong(each -> each.counts().asked()).sum(),
                 results.stream().mapToLong(Result::faults).sum(),
                 results.stream().map(each -> each.plan().workload()).distinct().count(),
@@ -267,7 +273,7 @@ public final class Jepsen {
         return Optional.of(directory);
     }
 
-    private int summary() {
+    private void printSummary(Verdicts verdicts) {
         System.out.println();
         System.out.printf(ROW, "workload", "nemesis", "ops", "ok", "fail", "info", "faults", "valid?", "not valid");
         for (Result each : results) {
@@ -285,14 +291,9 @@ public final class Jepsen {
         }
         unavailable.forEach((run, why) -> System.out.println(run + ": not done: " + why));
         Nemeses.UNAVAILABLE.forEach((nemesis, why) -> System.out.println("nemesis " + nemesis + ": " + why));
-        long invalid = count(Validity.INVALID);
-        System.out.println(
-                results.size() + " runs: " + count(Validity.VALID) + " valid, " + count(Validity.UNKNOWN) + " unknown, "
-                        + invalid + " invalid" + (settings.mutant().isEmpty() ? "" : ", mutant " + settings.mutant()));
-        return invalid > 0 ? 1 : 0;
-    }
-
-    private long count(Validity validity) {
-        return results.stream().filter(each -> each.validity() == validity).count();
+        System.out.println(results.size() + " runs: " + verdicts.count(Validity.VALID) + " valid, "
+                + verdicts.count(Validity.UNKNOWN) + " unknown, " + verdicts.count(Validity.INVALID) + " invalid, "
+                + verdicts.count(Validity.NOT_READY) + " not ready"
+                + (settings.mutant().isEmpty() ? "" : ", mutant " + settings.mutant()));
     }
 }

@@ -1,6 +1,7 @@
 package io.ringleader.lab.faults.jepsen;
 
 import io.ringleader.config.ReadPolicy;
+import io.ringleader.lab.common.Await.NotReadyError;
 import io.ringleader.lab.faults.jepsen.Finding.Validity;
 import io.ringleader.lab.faults.jepsen.Journal.FaultSpan;
 import io.ringleader.lab.faults.jepsen.Nemesis.Attack;
@@ -60,7 +61,7 @@ final class JepsenRun {
             return Finding.all(findings);
         }
 
-        /** The invalid results as short text. */
+        /** The names of the checks that are not valid. */
         String complaints() {
             return String.join(
                     ", ",
@@ -75,7 +76,7 @@ final class JepsenRun {
     private final Path directory;
     private final Random random;
     private final Journal journal = new Journal();
-    private final List<Object> problems = new ArrayList<>();
+    private final ClusterCheck clusterCheck = new ClusterCheck();
     private final Proxies proxies = new Proxies();
     private final Progress progress;
     /** Null until the cluster is ready. */
@@ -110,8 +111,11 @@ final class JepsenRun {
                 work(cluster);
             } catch (UnavailableException e) {
                 throw e;
+            } catch (NotReadyError e) {
+                clusterCheck.endedBy(e);
+                checkAlive(cluster); // a crash must not pass for a slow start
             } catch (IOException | AssertionError e) {
-                problems.add(e.getMessage());
+                clusterCheck.endedBy(e);
             } finally {
                 if (clients != null) {
                     clients.stop();
@@ -145,11 +149,7 @@ final class JepsenRun {
         cluster.healAll();
         pause(AFTERWARDS);
         clients.stop();
-        for (NamespaceNode node : cluster.nodes()) {
-            if (!node.isAlive()) {
-                problems.add(node + " ended by itself; see its log");
-            }
-        }
+        checkAlive(cluster);
         cluster.awaitReady();
         proxies.awaitReady();
         checkRing(cluster);
@@ -163,9 +163,18 @@ final class JepsenRun {
                             node, clients.clients() + node.id(), plan.work().keys())
                     : List.of();
             if (!unread.isEmpty()) {
-                problems.add("when all was healed, " + node + " could not read " + unread);
+                clusterCheck.problem("when all was healed, " + node + " could not read " + unread);
             } else if (node.isAlive()) {
                 clients.verifyAt(proxies.addressFor(node));
+            }
+        }
+    }
+
+    /** Call this method only while all faults are healed. */
+    private void checkAlive(NamespaceCluster cluster) {
+        for (NamespaceNode node : cluster.nodes()) {
+            if (!node.isAlive()) {
+                clusterCheck.problem(node + " ended by itself; see its log");
             }
         }
     }
@@ -175,7 +184,7 @@ final class JepsenRun {
         for (NamespaceNode node : cluster.nodes()) {
             long version = Long.parseLong(node.stats("").get("ring_version"));
             if (version != cluster.ringVersion()) {
-                problems.add("when all was healed, " + node + " went by ring " + version + " instead of "
+                clusterCheck.problem("when all was healed, " + node + " went by ring " + version + " instead of "
                         + cluster.ringVersion());
             }
         }
@@ -208,11 +217,15 @@ final class JepsenRun {
                 awaitInPlace(cluster);
             }
             long toNanos = journal.nanos();
-            if (attack.brief() || attack.killsMost(plan.nemesis().nodes())) {
-                // nodes take seconds to start, and killing them again before they serve would test nothing
-                cluster.awaitReady();
+            try {
+                if (attack.brief() || attack.killsMost(plan.nemesis().nodes())) {
+                    // nodes take seconds to start, and killing them again before they serve would test nothing
+                    cluster.awaitReady();
+                }
+            } finally {
+                // the checks of expiry must know the fault even if the run ends here
+                journal.fault(new FaultSpan(attack.kind(), description, fromNanos, toNanos, journal.nanos()));
             }
-            journal.fault(new FaultSpan(attack.kind(), description, fromNanos, toNanos, journal.nanos()));
             progress.attack("");
         }
     }
@@ -241,13 +254,13 @@ final class JepsenRun {
         LinearizableCheck linearizable =
                 new LinearizableCheck(plan.work().toleranceMillis(), journal.faults(), plan.checkLimit());
         List<Finding> findings = new ArrayList<>();
-        findings.add(StatsCheck.check(history, journal.functions()));
+        findings.add(clusterCheck.excusedIfNotReady(StatsCheck.check(history, journal.functions())));
         findings.add(linearizable.check(history));
         if (clients != null) {
             findings.addAll(clients.ofCertainKeys(history));
         }
-        findings.add(nemesis());
-        findings.add(cluster());
+        findings.add(clusterCheck.excusedIfNotReady(nemesis()));
+        findings.add(clusterCheck.check(localReads, journal.strangeAnswers()));
         Result result = new Result(
                 plan, directory, findings, journal.counts(), journal.faults().size());
         files.write(result, journal, history, linearizable);
@@ -269,16 +282,5 @@ final class JepsenRun {
                     "nemesis", Validity.INVALID, details); // no replica has moved, so the run has tested nothing
         }
         return new Finding("nemesis", asIntended ? Validity.VALID : Validity.UNKNOWN, details);
-    }
-
-    private Finding cluster() {
-        Map<String, Object> details = new LinkedHashMap<>();
-        details.put("problems", problems);
-        details.put("local-reads", localReads);
-        details.put("strange-answers", journal.strangeAnswers());
-        return new Finding(
-                "cluster",
-                Finding.of(problems.isEmpty() && journal.strangeAnswers().isEmpty()),
-                details);
     }
 }

@@ -199,7 +199,7 @@ final class Nemeses {
 
     private static int leader(NamespaceCluster cluster) {
         int[] leader = new int[1];
-        Await.until("some partition has a leader and all nodes answer", LEADER_PATIENCE, () -> {
+        Await.untilReady("some partition has a leader and all nodes answer", LEADER_PATIENCE, () -> {
             Standings standings = cluster.standings();
             boolean isLed = !standings.leaders().isEmpty();
             leader[0] = isLed ? standings.busiest() : 0;

@@ -1,5 +1,5 @@
 /**
- * Runs in the manner of Jepsen: clients of real nodes in network namespaces, a nemesis that injects faults, and checks
+ * The Jepsen-style suite: clients of real nodes in network namespaces, a nemesis that injects faults, and checks
  * of all answers. {@code make jepsen} runs {@link io.ringleader.lab.faults.jepsen.Jepsen}. docs/jepsen.md says what the result
  * means.
  */

@@ -57,7 +57,7 @@ public final class BridgeProxy {
     }
 
     public void awaitReady() {
-        Await.until(this + " serves", Children.PATIENCE, () -> {
+        Await.untilReady(this + " serves", Children.PATIENCE, () -> {
             requireAlive();
             try (SocketClient client = new SocketClient(address, Children.PATIENCE)) {
                 return client.command("version").startsWith("VERSION");

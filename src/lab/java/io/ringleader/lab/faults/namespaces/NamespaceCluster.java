@@ -194,7 +194,7 @@ public final class NamespaceCluster implements AutoCloseable {
 
     /** Waits until every running node knows a running leader for each of its partitions. */
     public void awaitReady() {
-        Await.until("all partitions have leaders that all nodes know", READY, () -> {
+        Await.untilReady("all partitions have leaders that all nodes know", READY, () -> {
             Standings standings = standings();
             return standings.leaders().size() == partitions()
                     && standings.heard().values().stream()

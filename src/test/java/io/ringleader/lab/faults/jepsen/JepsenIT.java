@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.ringleader.config.ReadPolicy;
-import io.ringleader.lab.faults.jepsen.Finding.Validity;
 import io.ringleader.lab.faults.jepsen.JepsenRun.Plan;
 import io.ringleader.lab.faults.jepsen.JepsenRun.Result;
 import io.ringleader.lab.faults.namespaces.UnavailableException;
@@ -46,11 +45,11 @@ class JepsenIT {
         try {
             result = new JepsenRun(plan, directory.resolve("run"), new Progress(System.out, "JepsenIT")).run();
         } catch (UnavailableException e) {
-            System.out.println("SKIPPED: no run in the manner of Jepsen. " + e.getMessage());
+            System.out.println("SKIPPED: no Jepsen-style run. " + e.getMessage());
             abort(e.getMessage());
             return;
         }
-        assertThat(result.findings()).noneMatch(each -> each.validity() == Validity.INVALID);
+        assertThat(result.findings()).noneMatch(each -> each.validity().failsTheCommand());
         assertThat(result.faults()).isPositive();
         assertThat(result.counts().ok()).isGreaterThan(500);
         String history = Files.readString(directory.resolve("run/history.edn"));
