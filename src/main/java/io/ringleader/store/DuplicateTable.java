@@ -32,7 +32,7 @@ public final class DuplicateTable {
      */
     public static final long FENCE = 1L << 32;
 
-    private final SortedMap<Integer, LastBatch> byNumber = new TreeMap<>();
+    private final SortedMap<Integer, LastBatch> byChannelId = new TreeMap<>();
 
     /** By sender: the newest batch of all its channels. */
     private final Map<Integer, LastBatch> newest = new HashMap<>();
@@ -46,24 +46,24 @@ public final class DuplicateTable {
     private long heapBytes;
 
     /** Returns the remembered results if this is the last batch of the channel; otherwise null. */
-    byte[] resultsOf(int number, long incarnation, long sequence) {
-        LastBatch last = byNumber.get(number);
+    byte[] resultsOf(int channelId, long incarnation, long sequence) {
+        LastBatch last = byChannelId.get(channelId);
         return last != null && last.incarnation() == incarnation && last.sequence() == sequence ? last.results() : null;
     }
 
     /** Returns whether the sender has given up this batch, because it has restarted or has sent a later batch. */
-    boolean isStale(int number, long incarnation, long sequence) {
-        LastBatch ofSender = newest.get(ChannelIds.senderOf(number));
+    boolean isStale(int channelId, long incarnation, long sequence) {
+        LastBatch ofSender = newest.get(ChannelIds.senderOf(channelId));
         if (ofSender == null || incarnation != ofSender.incarnation()) {
             return ofSender != null && incarnation < ofSender.incarnation();
         }
-        LastBatch last = byNumber.get(number);
+        LastBatch last = byChannelId.get(channelId);
         boolean isReplaced = last != null && last.incarnation() == incarnation && sequence < last.sequence();
         return isReplaced || ofSender.sequence() - sequence >= FENCE;
     }
 
     void put(LastBatch lastBatch) {
-        LastBatch last = byNumber.put(lastBatch.channelId(), lastBatch);
+        LastBatch last = byChannelId.put(lastBatch.channelId(), lastBatch);
         expect(last == null || isNewer(lastBatch, last), "the batches of a channel are applied once, and in order");
         expect(
                 last == null || lastBatch.incarnation() >= incarnationOf(lastBatch.channelId()),
@@ -79,14 +79,14 @@ public final class DuplicateTable {
     }
 
     /** Returns the highest incarnation of the channel's sender; 0 if it has sent nothing yet. */
-    long incarnationOf(int number) {
-        LastBatch ofSender = newest.get(ChannelIds.senderOf(number));
+    long incarnationOf(int channelId) {
+        LastBatch ofSender = newest.get(ChannelIds.senderOf(channelId));
         return ofSender == null ? 0 : ofSender.incarnation();
     }
 
     /** In ascending order of the ids of their channels. */
     Collection<LastBatch> all() {
-        return byNumber.values();
+        return byChannelId.values();
     }
 
     /** The few channels of nodes count only with their results. */

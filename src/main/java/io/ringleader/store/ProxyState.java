@@ -95,6 +95,6 @@ public final class ProxyState {
 
     /** Returns whether the entries of transactions of all earlier incarnations are stale. */
     public boolean hasSeen(TransactionId id) {
-        return duplicates.incarnationOf(ChannelIds.number(id.node(), true, 0)) >= id.incarnation();
+        return duplicates.incarnationOf(ChannelIds.of(id.node(), true, 0)) >= id.incarnation();
     }
 }

@@ -23,7 +23,7 @@ class DuplicateTableTest {
         CommandBatch.begin(writer);
         CommandWriter.delete(writer, KEY, 0, 1);
         byte[] batch = writer.toByteArray();
-        CommandBatch.identify(batch, ChannelIds.number(3, false, channel), incarnation, sequence, 1);
+        CommandBatch.identify(batch, ChannelIds.of(3, false, channel), incarnation, sequence, 1);
         return store.apply(store.appliedIndex() + 1, CommandBatch.payload(batch, 1, 1 << 20, 100), new ByteWriter())
                 .outcome();
     }
@@ -86,9 +86,9 @@ class DuplicateTableTest {
     @Test
     void aSenderFencesOffNoOtherSender() {
         DuplicateTable table = new DuplicateTable();
-        table.put(new LastBatch(ChannelIds.number(4, false, 0), 6, 1, new byte[0]));
-        table.put(new LastBatch(ChannelIds.number(3, true, 0), 5, 9 + DuplicateTable.FENCE, new byte[0]));
-        assertThat(table.isStale(ChannelIds.number(3, false, 0), 5, 1)).isFalse();
+        table.put(new LastBatch(ChannelIds.of(4, false, 0), 6, 1, new byte[0]));
+        table.put(new LastBatch(ChannelIds.of(3, true, 0), 5, 9 + DuplicateTable.FENCE, new byte[0]));
+        assertThat(table.isStale(ChannelIds.of(3, false, 0), 5, 1)).isFalse();
     }
 
     @Test

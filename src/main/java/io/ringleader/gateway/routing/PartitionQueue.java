@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Gathers the commands of one kind that this node sends to one partition. The kinds are plain writes, reads, and
+ * Gathers the commands of one kind that this gateway sends to one partition. The kinds are plain writes, reads, and
  * entries of transactions. Without load, a command is sent at once. While batches are in flight, new commands gather
  * in the next batch, which is sent when it {@linkplain #mayJoin may join them}.
  *
@@ -123,7 +123,7 @@ final class PartitionQueue {
 
     /** Completes the header of a batch of writes. The batch gets the next number of this queue. */
     void number(Batch batch, int node, long incarnation, long wallMillis) {
-        int channelId = ChannelIds.number(node, ofTransactions, batch.channel);
+        int channelId = ChannelIds.of(node, ofTransactions, batch.channel);
         sequence++;
         batch.onNumbered(sequence);
         channelsToClear &= ~(1 << batch.channel);

@@ -106,7 +106,7 @@ final class LeftoverSweep {
             askIfLeading(partition, out -> TransactionCommands.forget(out, next, true));
         } else {
             Marks.reached("a node wants to fence off a proxy, to forget its refused transactions");
-            int channelId = ChannelIds.number(next.node(), true, 0);
+            int channelId = ChannelIds.of(next.node(), true, 0);
             proposeIfLeading(new EmptyBatch(partition, new ProxyState.NextBatch(channelId, next.incarnation(), 0)));
         }
     }

@@ -21,24 +21,24 @@ public final class ChannelIds {
 
     private ChannelIds() {}
 
-    public static int number(int node, boolean ofTransactions, int channel) {
+    public static int of(int node, boolean ofTransactions, int channel) {
         return (channel << CHANNEL_SHIFT) + (ofTransactions ? CommandBatch.TRANSACTION_CHANNELS : 0) + node;
     }
 
-    public static boolean isLegal(int number) {
-        return (number >>> CHANNEL_SHIFT) < CHANNELS && (number & CommandBatch.MAX_NODE) != 0;
+    public static boolean isLegal(int channelId) {
+        return (channelId >>> CHANNEL_SHIFT) < CHANNELS && (channelId & CommandBatch.MAX_NODE) != 0;
     }
 
-    public static boolean isOfTransactions(int number) {
-        return (number & CommandBatch.TRANSACTION_CHANNELS) != 0;
+    public static boolean isOfTransactions(int channelId) {
+        return (channelId & CommandBatch.TRANSACTION_CHANNELS) != 0;
     }
 
-    public static int senderOf(int number) {
-        return number & ((1 << CHANNEL_SHIFT) - 1);
+    public static int senderOf(int channelId) {
+        return channelId & ((1 << CHANNEL_SHIFT) - 1);
     }
 
-    public static int nodeOf(int number) {
-        return number & CommandBatch.MAX_NODE;
+    public static int nodeOf(int channelId) {
+        return channelId & CommandBatch.MAX_NODE;
     }
 
     public static boolean mayBeProxy(int node) {

@@ -107,7 +107,7 @@ final class ManualLink implements ConnectionHandler, LinkFrames.Receiver {
         boolean ofTransactions = Op.isOfTransaction(batch.array()[CommandBatch.HEADER_BYTES]);
         CommandBatch.identify(
                 batch.array(),
-                ChannelIds.number(ticket.id(), ofTransactions, channel),
+                ChannelIds.of(ticket.id(), ofTransactions, channel),
                 ticket.incarnation(),
                 ++sequence,
                 commands.size());
