@@ -12,6 +12,6 @@
  * <p>Read {@link io.ringleader.gateway.Gateway} first, which connects the parts. {@code BatchRequest} and {@code BatchResult} are
  * the messages between a router and a replica.
  *
- * <p>A gateway runs on the client loop. Its comments say "this node" for the process that has the gateway, even if that is a proxy.
+ * <p>A gateway runs on the client loop. Comments say "this node" only for what a proxy lacks, such as a replica.
  */
 package io.ringleader.gateway;

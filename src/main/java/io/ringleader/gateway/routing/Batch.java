@@ -94,7 +94,7 @@ final class Batch {
     /** Whether a proxy has chosen the near replica, see {@link #isInZone}. */
     private boolean isOfProxy;
     /**
-     * The node that passes the batch on to {@link #target}; {@code Servers.NO_NODE} if this node sends the batch
+     * The node that passes the batch on to {@link #target}; {@code Servers.NO_NODE} if this gateway sends the batch
      * directly.
      */
     int via;
@@ -113,7 +113,7 @@ final class Batch {
     int attempts;
     /** How many of the attempts went to a node that another node had named as the leader. */
     int hints;
-    /** Whether the partition may have applied this batch, although this node got no result. */
+    /** Whether the partition may have applied this batch, although this gateway got no result. */
     boolean uncertain;
     /** The incarnation that this batch {@linkplain PartitionQueue#keepIncarnation keeps}; 0 if it uses the newest. */
     long keptIncarnation;
@@ -380,7 +380,7 @@ final class Batch {
         earlierIds.clear();
     }
 
-    /** Called when the target has named another node as the leader, and this node reaches that leader. */
+    /** Called when the target has named another node as the leader, and this gateway reaches that leader. */
     void redirectTo(int leader) {
         target = leader;
         hints++;
@@ -447,7 +447,7 @@ final class Batch {
         return nowNanos - sentNanos;
     }
 
-    /** Returns the node to which this node has sent the last request: the relay, or otherwise the target. */
+    /** Returns the node to which this gateway has sent the last request: the relay, or otherwise the target. */
     int firstHop() {
         return via == Servers.NO_NODE ? target : via;
     }

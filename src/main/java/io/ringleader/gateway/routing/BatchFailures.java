@@ -23,7 +23,7 @@ final class BatchFailures {
      */
     void dropUnwantedWrites(Batch batch) {
         if (batch.queue.write && clock.monotonicNanos() - batch.deadlineNanos >= 0) {
-            failAll(batch, "this node could not send the command in time");
+            failAll(batch, "the command could not be sent in time");
         } else if (batch.hasGivenUpWrite()) {
             batch.takeOut(Batch.Waiting::isGivenUp, settings).failAll(true, ResultHandler.GIVEN_UP);
         }

@@ -1,7 +1,7 @@
 package io.ringleader.gateway.routing;
 
 /**
- * The router notifies this listener when this node learns something about the other nodes. Called on the client loop.
+ * The router notifies this listener when this gateway learns something about the nodes. Called on the client loop.
  */
 public interface ClusterListener {
     /**
@@ -11,7 +11,7 @@ public interface ClusterListener {
     default void onLeader(int partition, int leader) {}
 
     /**
-     * Called when this node has connected to another node. The incarnation identifies the process of that node, because
+     * Called when this gateway has connected to a node. The incarnation identifies the process of that node, because
      * it grows with each start of the node.
      */
     default void onPeerUp(int node, long incarnation) {}

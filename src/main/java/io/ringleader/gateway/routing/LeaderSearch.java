@@ -26,7 +26,9 @@ public final class LeaderSearch {
     private final RoundTrips roundTrips;
     private final List<ClusterListener> listeners = new ArrayList<>();
 
-    /** By partition: the leader, as far as this node knows; {@code Servers.NO_NODE} if this node knows no leader. */
+    /**
+     * By partition: the leader, as far as this gateway knows; {@code Servers.NO_NODE} if this gateway knows no leader.
+     */
     private final int[] leaders;
     /** The partitions that this node leads. Late messages of other nodes may change {@link #leaders}, but not this. */
     private final BitSet led = new BitSet();
@@ -160,8 +162,8 @@ public final class LeaderSearch {
     }
 
     /**
-     * Called when this node cannot reach the leader. The node that has named the leader may reach it, so that node should
-     * pass the batch on. If that node was itself reached through a relay, the relay searches for a way.
+     * Called when this gateway cannot reach the leader. The node that has named the leader may reach it, so that node
+     * should pass the batch on. If that node was itself reached through a relay, the relay searches for a way.
      */
     private OptionalInt relayTo(Batch batch, int leader) {
         if (batch.target == self || batch.target == leader || batch.followsHint) {
@@ -225,7 +227,7 @@ public final class LeaderSearch {
 
     // ---- connections to other nodes
 
-    /** Called when this node has connected to another node, whose process has this incarnation. */
+    /** Called when this gateway has connected to a node, whose process has this incarnation. */
     public void onPeerUp(int node, long incarnation) {
         listeners.forEach(listener -> listener.onPeerUp(node, incarnation));
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Contains all queues of this node's router. Each partition has three: for reads, for writes, and for entries of
+ * Contains all queues of this gateway's router. Each partition has three: for reads, for writes, and for entries of
  * transactions. This class also remembers which queues may have a batch to send.
  */
 final class PartitionQueues implements Iterable<PartitionQueue> {

@@ -5,8 +5,8 @@ import io.ringleader.store.command.Encodable;
 import java.util.Arrays;
 
 /**
- * Tells how the partitions keep up with the commands of this node. The users of the router need this for backpressure:
- * they refuse or delay commands for a partition that does not answer.
+ * Tells how the partitions keep up with the commands of this gateway. The users of the router need this for
+ * backpressure: they refuse or delay commands for a partition that does not answer.
  */
 public final class PartitionStatus {
     private static final long NEVER = Long.MAX_VALUE;
@@ -44,12 +44,12 @@ public final class PartitionStatus {
         unansweredSinceNanos[partition] = NEVER;
     }
 
-    /** Returns the highest applied index that a replica of the partition has sent to this node with a result. */
+    /** Returns the highest applied index that a replica of the partition has sent to this gateway with a result. */
     public long knownIndex(int partition) {
         return knownIndexes[partition];
     }
 
-    /** Called when partitions may continue from earlier entries than this node has seen, as after a recovery. */
+    /** Called when partitions may continue from earlier entries than this gateway has seen, as after a recovery. */
     public void forgetIndexes() {
         Arrays.fill(knownIndexes, 0);
     }

@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Decides whether clients should use this node or proxy. They should use it if at least one partition answers the commands of
- * this node. But if the node is stopping, or if another process has replaced it, they should use another node. While no
+ * Decides whether clients should use this node or proxy. They should use it if at least one partition answers its
+ * commands. But if it is stopping, or if another process has replaced it, they should use another gateway. While no
  * client sends commands, this class itself reads from one partition after the other.
  *
  * <p>Suppose one of 16 partitions has lost its majority. Then no node can serve it. If all nodes sent their clients
@@ -55,7 +55,7 @@ public final class Readiness implements ClusterListener {
     private final BooleanSupplier isReplaced;
     private final long graceNanos;
     /**
-     * By partition: since when the partition has had no leader, as far as this node knows. Contains only partitions
+     * By partition: since when the partition has had no leader, as far as this gateway knows. Contains only partitions
      * without a leader.
      */
     private final Map<Integer, Long> leaderless = new HashMap<>();
@@ -71,8 +71,8 @@ public final class Readiness implements ClusterListener {
 
     /**
      * @param isReplaced whether another process has taken over the identity of this node
-     * @param failoverNanos the longest duration of a fail-over. During a fail-over, clients should stay with this node,
-     *     even if no partition answers
+     * @param failoverNanos the longest duration of a fail-over. During a fail-over, clients should stay with this
+     *     gateway, even if no partition answers
      */
     public Readiness(
             Subject subject, Router router, Loop loop, Clock clock, BooleanSupplier isReplaced, long failoverNanos) {
@@ -120,8 +120,8 @@ public final class Readiness implements ClusterListener {
 
     /**
      * Reads from the next partition. If a partition has a replica on this node, but no leader, this method skips it. If
-     * this node has no replica of a partition, there may be a leader that this node does not know. So this method reads
-     * from such a partition anyway, and the router finds the leader.
+     * this process has no replica of a partition, there may be a leader that the router does not know. So this method
+     * reads from such a partition anyway, and the router finds the leader.
      */
     private void readNext() {
         for (int i = 1; i <= router.partitions(); i++) {
@@ -137,7 +137,7 @@ public final class Readiness implements ClusterListener {
     private void read(int partition) {
         lastRead = partition;
         if (router.status.isReading(partition)) {
-            return; // a second read would wait, and this node would tell clients that the partition is busy
+            return; // a second read would wait, and this gateway would tell clients that the partition is busy
         }
         router.ask(
                 partition,
@@ -186,7 +186,7 @@ public final class Readiness implements ClusterListener {
         return router.routes.ring().partitionsOf(router.self());
     }
 
-    /** Returns whether this node serves nothing, and reaches no other node. */
+    /** Returns whether this gateway serves nothing, and reaches no other node. */
     public boolean isCutOff() {
         return reached(others()) == 0 && trouble().isPresent();
     }
@@ -196,7 +196,7 @@ public final class Readiness implements ClusterListener {
         return 2 * reached(nodes) > nodes.size();
     }
 
-    /** Returns why clients should use another node now; empty if they can use this node. */
+    /** Returns why clients should use another gateway now; empty if they can use this gateway. */
     public Optional<String> trouble() {
         if (stopping) {
             return Optional.of(subject.self + " is stopping");

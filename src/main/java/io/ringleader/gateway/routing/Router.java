@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Sends the commands of this node's clients to the leaders of their partitions, and returns the results.
+ * Sends the commands of this gateway's clients to the leaders of their partitions, and returns the results.
  *
  * <p>The router gathers commands in batches, and gives each batch of writes a number. If no result arrives, the router
  * cannot know whether the batch or only its result was lost. So it sends the batch again <em>with the same number</em>,
@@ -31,7 +31,7 @@ import java.util.function.BooleanSupplier;
 public final class Router {
     private static final byte[] ANY_KEY = {'?'};
 
-    /** Sends requests to this node's raft loop or to another node. */
+    /** Sends requests to a node over the network, or to the raft loop of this process. */
     public interface Sender {
         /** @param via the node that passes the request on; {@code Servers.NO_NODE} to send it directly */
         void send(int node, int via, BatchRequest request);
@@ -282,6 +282,7 @@ public final class Router {
                 batch.backOff(clock.monotonicNanos());
             }
             case STALE -> {
+                // Only a node renews its incarnation. A proxy that meets a higher one has exited in Proxy.onResult.
                 if (incarnation.tryRenew(batch, result.higherIncarnation())) {
                     batch.backOff(clock.monotonicNanos());
                 } else {

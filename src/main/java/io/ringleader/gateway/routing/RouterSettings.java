@@ -7,8 +7,8 @@ import io.ringleader.store.command.ChannelIds;
 /**
  * @param attemptNanos a small batch that is not answered within this time is sent again, see {@link #attemptNanos(int)}
  * @param resultMaxBytes the largest size that the results of a batch of writes can have, unless the batch has only one
- *     command. They must fit into one frame. Each replica remembers them until this node sends the next batch, so they
- *     may take only a small part of the memory
+ *     command. They must fit into one frame. Each replica remembers them until this gateway sends the next batch, so
+ *     they may take only a small part of the memory
  * @param keptBytes how many bytes of arrays the queues of all partitions keep for their next batches
  * @param rememberedMaxBytes replicas remember larger results only for a moment, see {@link PartitionQueue#freeLargeResults}
  */
@@ -52,9 +52,9 @@ public record RouterSettings(
 
     /**
      * Returns how long to wait for a result before a batch of this size is sent again. Suppose a client sets values of
-     * 5 MiB, and the disks need more than {@code attemptNanos} for them. If this node sent the values again after each
-     * {@code attemptNanos}, the same megabytes would cross the network several times, and heartbeats would wait behind
-     * them.
+     * 5 MiB, and the disks need more than {@code attemptNanos} for them. If this gateway sent the values again after
+     * each {@code attemptNanos}, the same megabytes would cross the network several times, and heartbeats would wait
+     * behind them.
      */
     long attemptNanos(int batchBytes) {
         return attemptNanos * (1 + batchBytes / MIB);

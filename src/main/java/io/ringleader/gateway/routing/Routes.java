@@ -14,15 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows how to reach each node: directly, or by a detour. Suppose only the connection between this node and node 2 is
- * broken. Then this node sends its requests for node 2 to node 3, which passes them on.
+ * Knows how to reach each node: directly, or by a detour. Suppose only the connection between this gateway and node 2
+ * is broken. Then this gateway sends its requests for node 2 to node 3, which passes them on.
  */
 public final class Routes {
     private static final Logger log = LoggerFactory.getLogger(Routes.class);
 
     /** One of this many attempts goes to an {@link #outsider}. */
     private static final int OUTSIDER_PERIOD = 5;
-    /** After this many attempts, a batch also goes to replicas that this node cannot reach, through any other node. */
+    /**
+     * After this many attempts, a batch also goes to replicas that this gateway cannot reach, through any other node.
+     */
     private static final int ATTEMPTS_BEFORE_RELAYS = 4;
 
     private record Detour(int via, long untilNanos) {}
@@ -43,11 +45,11 @@ public final class Routes {
     private boolean readsInZone;
     /** Null unless this is a proxy with a zone. The ring names only the zones of nodes. */
     private String zoneOfProxy;
-    /** The nodes in the zone of this node; empty without {@link #readInZone}. */
+    /** The nodes in the zone of this gateway; empty without {@link #readInZone}. */
     private final Set<Integer> sameZone = new TreeSet<>();
     /** By node in {@link #sameZone}: until when a proxy does not read at its followers. */
     private final Map<Integer, Long> avoidedUntilNanos = new HashMap<>();
-    /** This node, and all nodes that it can reach directly: they are connected and not silent. */
+    /** This gateway, and all nodes that it reaches directly: they are connected and not silent. */
     private final Set<Integer> connected = new TreeSet<>();
 
     /** See {@link #searchAlsoAt}. */
@@ -72,7 +74,7 @@ public final class Routes {
         adopt(ring);
     }
 
-    /** Sets whether this node, if it has no replica, sends reads to a replica in its own zone, and not to the leader. */
+    /** Sets whether a gateway without a replica sends reads to a replica in its own zone, and not to the leader. */
     public void readInZone(boolean isOn) {
         readsInZone = isOn;
         adopt(ring);
@@ -118,18 +120,18 @@ public final class Routes {
         unconnected = nodes;
     }
 
-    /** The ring in force, as far as this node knows. */
+    /** The ring in force, as far as this gateway knows. */
     Ring ring() {
         return ring;
     }
 
-    /** Whether this node is connected to the given node and has recently heard from it. Each node reaches itself. */
+    /** Whether this gateway is connected to the given node and has recently heard from it. Each node reaches itself. */
     public boolean reaches(int node) {
         return connected.contains(node);
     }
 
     /**
-     * Returns whether this node can probably reach the given node, directly or by a detour. If the given node has
+     * Returns whether this gateway can probably reach the given node, directly or by a detour. If the given node has
      * recently not answered this batch, only a detour counts.
      */
     boolean checkReach(Batch batch, int node) {
@@ -138,7 +140,7 @@ public final class Routes {
     }
 
     /**
-     * Returns the node to which the batch is sent next. Prefers nodes that this node can reach. Usually this method
+     * Returns the node to which the batch is sent next. Prefers nodes that this gateway can reach. Usually this method
      * chooses among the nodes to which the ring assigns the partition. But after a change of the ring, the replicas may
      * still be on other nodes, even on nodes that the ring does not name any more. So every fifth attempt goes to one of
      * the remaining nodes, in turn.

@@ -30,7 +30,7 @@ public final class ClientDrain {
     private final Network network;
     private final Set<OpenSession> sessions;
     /**
-     * Whether all transactions of this node have ended, and all their partitions know the outcome. If the node stopped
+     * Whether all transactions of this gateway have ended, and all their partitions know the outcome. If it stopped
      * before that, the keys of these transactions would stay locked for a while.
      */
     private final BooleanSupplier transactionsEnded;

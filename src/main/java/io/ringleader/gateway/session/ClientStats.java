@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** Counts the commands of this node's clients and their results, under memcached's names. */
+/** Counts the commands of this gateway's clients and their results, under memcached's names. */
 public final class ClientStats {
     /**
      * The number of commands of one kind that had the same outcome.

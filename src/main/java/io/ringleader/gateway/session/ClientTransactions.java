@@ -110,7 +110,7 @@ public final class ClientTransactions {
         return mayRun.getAsBoolean();
     }
 
-    /** Returns whether another connection of this node is about to change the key. */
+    /** Returns whether another connection of this gateway is about to change the key. */
     boolean isContended(int partition, long keyHash) {
         return coordinator.isChanging(keyHash) || router.status.isWriting(partition, keyHash);
     }

@@ -10,7 +10,7 @@ final class CommandDeadline {
     private final ClientConnection client;
     private final CommandQueue queue;
 
-    /** Since when the first command has been waiting for this node. */
+    /** Since when the first command has been waiting for this gateway. */
     private long sinceNanos;
 
     CommandDeadline(ClientServices services, ClientConnection client, CommandQueue queue) {
@@ -24,7 +24,7 @@ final class CommandDeadline {
         return Outcomes.withoutEffect(write, "busy, the time for this command is over");
     }
 
-    /** Called when another command has become the first command, or when the client has kept this node waiting. */
+    /** Called when another command has become the first command, or when the client has kept this gateway waiting. */
     void restart(long nowNanos) {
         sinceNanos = nowNanos;
     }

@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Decides whether a client has given up when its connection ends. Suppose a set waits for a leader, and its client times
- * out and sets a newer value at another node. If this node carried on, the old value would replace the newer value.
+ * out and sets a newer value at another gateway. If this gateway carried on, the old value would replace the newer
+ * value.
  *
  * <p>A script such as {@code nc -N} also closes its side, but still wants its commands executed. TCP shows no difference,
  * so the time decides: a script closes at once, and a client that gives up has waited for a reply. A client that

@@ -121,7 +121,7 @@ final class Intake implements RequestHandler {
         backpressure.endLongGet();
     }
 
-    // ---- requests for this node
+    // ---- requests for this process
 
     @Override
     public boolean beginLocal() {

@@ -49,7 +49,7 @@ final class MultiKeyGet {
 
     private long retriedNanos;
 
-    /** For each key: the highest applied index of its partition that this node knew when the get was sent. */
+    /** For each key: the highest applied index of its partition that this gateway knew when the get was sent. */
     private final long[] knownIndexes;
     /** For each key: the cas id of the value that the get has accepted, if {@link #hasSeen}. */
     private final long[] seenCas;

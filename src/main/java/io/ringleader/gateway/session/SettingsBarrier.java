@@ -6,8 +6,9 @@ import io.ringleader.loop.Clock;
 import java.util.function.Consumer;
 
 /**
- * Lets a {@code flush_all} wait until this node knows the settings of the cluster. Suppose the node was down or cut off while
- * an operator applied {@code flush_only_caches}: with its stored settings, the node would remove all durable items.
+ * Lets a {@code flush_all} wait until this gateway knows the settings of the cluster. Suppose it was down or cut off
+ * while an operator applied {@code flush_only_caches}: with its stored settings, the gateway would remove all durable
+ * items.
  *
  * <p>This class reads a key in the partition whose log has the settings. The settings arrive before the result, because
  * nodes send them after each change and first on each connection. Another partition would prove nothing: its whole quorum
@@ -29,7 +30,7 @@ final class SettingsBarrier implements ResultHandler {
                 services.clock().monotonicNanos() + services.flushScope().timeoutNanos();
     }
 
-    /** @param fail receives the error for the client if the node cannot learn the settings in time */
+    /** @param fail receives the error for the client if the gateway cannot learn the settings in time */
     static void await(ClientServices services, Runnable then, Consumer<String> fail) {
         services.router().look(ClusterRecord.PARTITION, new SettingsBarrier(services, then, fail));
     }

@@ -36,7 +36,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Coordinates the transactions of this node's clients. The partitions that have some of the keys are the
+ * Coordinates the transactions of this gateway's clients. The partitions that have some of the keys are the
  * <em>participants</em>. The coordinator usually sends a PREPARE to all participants at once. If all of them vote YES,
  * the transaction is committed: the client gets its reply, and the coordinator sends the outcome to the participants.
  * If another transaction holds a key, the coordinator tries again under a new number. The transactions
@@ -226,7 +226,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
      * unfinished: the other partitions still forget the transactions that do not need partition 1.
      */
     private final List<TreeSet<Long>> unfinishedIn;
-    /** Partitions that still remember finished transactions of this node. */
+    /** Partitions that still remember finished transactions of this gateway. */
     private final SortedSet<Integer> remembering = new TreeSet<>();
 
     private final KeyQueues queues = new KeyQueues();
@@ -332,7 +332,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
                 && Arrays.stream(plan.partitions()).noneMatch(router.status::isSilent);
     }
 
-    /** Returns whether a transaction or run of this node is about to change the key. */
+    /** Returns whether a transaction or run of this gateway is about to change the key. */
     public boolean isChanging(long keyHash) {
         return queues.has(keyHash);
     }
@@ -736,8 +736,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     }
 
     /**
-     * Tells the partitions to forget the finished transactions of this node. Called when no transaction is under way,
-     * so no node will ask for an outcome any more.
+     * Tells the partitions to forget the finished transactions of this gateway. Called when no transaction is under
+     * way, so no node will ask for an outcome any more.
      */
     private void forget() {
         require(ofAttempts.isEmpty(), "partitions forget only finished transactions");

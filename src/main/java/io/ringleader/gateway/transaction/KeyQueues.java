@@ -7,15 +7,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lets the transactions of this node change a key in the order of their arrival. These queues only save attempts that
- * would meet a lock. Isolation depends on the locks in the partitions alone, so a transaction may leave at any time.
+ * Lets the transactions of this gateway change a key in the order of their arrival. These queues only save attempts
+ * that would meet a lock. Isolation depends on the locks in the partitions alone, so a transaction may leave at any
+ * time.
  *
  * <p>Each key has a queue like that of a reader-writer lock. An <em>exclusive</em> transaction begins when it is first in
  * the queues of all its keys. A <em>shared</em> transaction waits only for exclusive transactions before it. A transaction
  * joins all its queues at one moment, so there is no deadlock.
  */
 final class KeyQueues {
-    /** While transactions follow each other at a key, other nodes cannot lock it. So this node pauses after this time. */
+    /**
+     * While transactions follow each other at a key, other gateways cannot lock it. So this gateway pauses after this
+     * time.
+     */
     static final long STREAK_NANOS = 40_000_000L;
 
     /** The queues have at most this many entries, which take about 1 MiB. Further transactions do not queue. */
@@ -180,7 +184,7 @@ final class KeyQueues {
         return places == entries && entries <= ENTRIES_MAX;
     }
 
-    /** Returns whether a transaction or run of this node is about to change the key. */
+    /** Returns whether a transaction or run of this gateway is about to change the key. */
     boolean has(long keyHash) {
         return !byKey.isEmpty() && byKey.containsKey(keyHash);
     }

@@ -36,10 +36,10 @@ public final class TransactionHolds {
      * partition has no majority for longer, transactions in the other partitions no longer wait for its flush.
      */
     private static final int FLUSH_MILLIS = 2_000;
-    /** How many holds of this node's clients may be in force at the same time. A backup needs one. */
+    /** How many holds of this gateway's clients may be in force at the same time. A backup needs one. */
     private static final int CLIENT_HOLDS_MAX = 100;
 
-    /** After a hold, transactions may run for this many times its length before this node begins the next hold. */
+    /** After a hold, transactions may run for this many times its length before this gateway begins the next hold. */
     private static final int TURN_HOLDS = 3;
 
     private static final long TURN_MAX_NANOS = 1_000_000_000L;
@@ -77,7 +77,7 @@ public final class TransactionHolds {
     /**
      * Prevents new transactions in these partitions for {@code millis}, so that a get can read all its keys before
      * another transaction changes them. After a pause, this method does nothing for three times the length of the
-     * pause. So this node pauses transactions for at most a quarter of the time. Returns whether a pause begins.
+     * pause. So this gateway pauses transactions for at most a quarter of the time. Returns whether a pause begins.
      */
     public boolean pause(Set<Integer> partitions, int millis) {
         long nowNanos = clock.monotonicNanos();
@@ -140,9 +140,9 @@ public final class TransactionHolds {
     /**
      * Returns false if {@link #CLIENT_HOLDS_MAX} other holds are in force.
      *
-     * <p>Suppose there are already {@link #CLIENT_HOLDS_MAX} holds, but the time of one of them is over. Then this node
-     * releases the old hold and admits the new one. Otherwise the partitions would remember the old hold until the next
-     * transaction begins. If a client sent "backup hold 1 1", "backup hold 2 1" and so on, and there were no
+     * <p>Suppose there are already {@link #CLIENT_HOLDS_MAX} holds, but the time of one of them is over. Then this
+     * gateway releases the old hold and admits the new one. Otherwise the partitions would remember the old hold until
+     * the next transaction begins. If a client sent "backup hold 1 1", "backup hold 2 1" and so on, and there were no
      * transactions, the holds would fill the memory of all replicas.
      */
     private boolean makeRoomForHold(long nowNanos) {
@@ -227,17 +227,17 @@ public final class TransactionHolds {
     }
 
     /**
-     * Empties all partitions so that no part of a transaction is left. For each partition, this node first sends a
+     * Empties all partitions so that no part of a transaction is left. For each partition, this gateway first sends a
      * hold, which prevents new transactions, and then the flush. The flush waits until the transactions that are
-     * prepared in the partition have ended. When all partitions are flushed, this node releases the holds.
+     * prepared in the partition have ended. When all partitions are flushed, this gateway releases the holds.
      *
      * <p>Suppose a transaction sets a and b, which lie in two partitions. If both partitions have prepared the
      * transaction before their holds, it ends before both flushes. Otherwise one partition refuses the transaction, and
      * its coordinator tries again after the flush.
      *
      * <p>If a hold has ended too early, a transaction may have begun between two flushes, so the client gets an error.
-     * This node must not simply flush again. Suppose another client does not find k after the first flush, and stores
-     * it again: the second flush would remove the new k, although only one {@code flush_all} was sent.
+     * This gateway must not simply flush again. Suppose another client does not find k after the first flush, and
+     * stores it again: the second flush would remove the new k, although only one {@code flush_all} was sent.
      *
      * @param command flushes one partition at once
      * @param client gets a result or a failure for each partition
