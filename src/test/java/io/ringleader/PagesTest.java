@@ -77,7 +77,8 @@ class PagesTest {
      * sources.
      */
     @ParameterizedTest(name = "{0}")
-    @ValueSource(strings = {"CONTRIBUTING.md", "docs/architecture.md", "docs/raft.md", "docs/tour.md"})
+    @ValueSource(
+            strings = {"CONTRIBUTING.md", "docs/architecture.md", "docs/guarantees.md", "docs/raft.md", "docs/tour.md"})
     void codeThatPagesNameExists(Path page) throws IOException {
         Matcher names = NAME.matcher(Files.readString(page));
         while (names.find()) {

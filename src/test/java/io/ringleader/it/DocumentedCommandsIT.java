@@ -130,7 +130,9 @@ class DocumentedCommandsIT {
 
     @Test
     void theDocumentedWayToMorePartitionsKeepsItemsAndChangesCasIds() throws IOException {
-        List<String> commands = lines(section("docs/operations.md", "### More partitions"), "bin/ringleader");
+        String steps = section("docs/operations.md", "### More partitions")
+                + section("docs/disasters.md", "## Restoring into a new cluster");
+        List<String> commands = lines(steps, "bin/ringleader");
         assertThat(commands).hasSize(2);
         Files.createSymbolicLink(directory.resolve("bin"), ROOT.resolve("bin"));
         ProcessCluster shop = ProcessCluster.started(processes, Map.of("cluster.name", "\"shop\""));

@@ -30,7 +30,7 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
     /** A fail-over with a split vote, and the end of the transactions of the failed node. */
     private static final long FAILOVER_MAX_MILLIS = 4_000;
 
-    /** The promise of docs/proxy.md for a process that is killed or restarted. */
+    /** The promise of docs/guarantees.md for a process that is killed or restarted. */
     private static final long PROXY_FAILOVER_MAX_MILLIS = 500;
 
     private static final List<Fault> KILLS = Stream.of("process killed", "restart", "stop in good order")

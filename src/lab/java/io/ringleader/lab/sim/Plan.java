@@ -177,7 +177,7 @@ final class Plan {
         return Math.floorMod(seed, SLOW_ONE_IN) == SLOW_ONE_IN - 1 ? Mode.SLOW_CLUSTER : Mode.STORM;
     }
 
-    /** Each short ordinary day has the main case of docs/proxy.md: proxies, three replicas, no leases, and one failed node. */
+    /** Each short ordinary day has the main case of docs/guarantees.md: proxies, three replicas, no leases, and one failed node. */
     boolean isDayOfProxies() {
         return isShort && mode == Mode.ORDINARY_DAY;
     }

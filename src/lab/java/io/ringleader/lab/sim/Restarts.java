@@ -10,7 +10,7 @@ import java.util.Random;
 
 /**
  * Kills nodes of a healthy cluster at the worst moments of a restart. Only one node is down at a time, so the promise of
- * docs/proxy.md holds. The clients of the caller check this promise.
+ * docs/guarantees.md holds. The clients of the caller check this promise.
  */
 record Restarts(Scene scene, Ring ring, Random random) {
     /** A restarted node usually gets its first leadership back within this time. */

@@ -206,7 +206,10 @@ public final class Evictions implements StoreCache.Listener {
         return group != null && group.raft.isLeader();
     }
 
-    /** Returns whether this node leads the partition, and a majority of its voters is connected and has disks. */
+    /**
+     * Returns whether this node leads the partition, and can commit an eviction. A commit needs a majority of voters
+     * that are connected, and whose disks are neither full nor hanging.
+     */
     private boolean canEvict(int partition) {
         long nowNanos = clock.monotonicNanos();
         return leads(partition)

@@ -79,7 +79,7 @@ public final class Progress {
         this.keepsUp = keepsUp;
     }
 
-    /** Returns within what time a healthy majority serves, by docs/failover.md. */
+    /** Returns within what time a healthy majority serves, by docs/guarantees.md. */
     private static long promisedMillis(ClusterOptions options, long syncMillis) {
         return PROMISED_TIMEOUTS * options.electionTimeoutMillis + options.slowWorkMillis() + BOUND_SYNCS * syncMillis;
     }

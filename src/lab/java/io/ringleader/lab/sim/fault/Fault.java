@@ -23,7 +23,7 @@ public record Fault(String name, Consumer<Hit> effect, Predicate<Hit> isPossible
         MASKED,
         /** Operators do this on an ordinary day, and clients get no error. */
         ROUTINE,
-        /** A fail-over may take more than the usual ten election timeouts, see docs/failover.md. */
+        /** A fail-over may take more than the usual ten election timeouts, see docs/guarantees.md. */
         SLOW_FAILOVER,
         /** The node may answer its clients late. */
         LATE,
