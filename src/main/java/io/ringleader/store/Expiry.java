@@ -78,7 +78,7 @@ public final class Expiry {
      * or new transactions are refused for some time.
      */
     public boolean canExpire() {
-        return items.canExpire() || transactions.isAnyAwaited();
+        return items.canExpire() || transactions.bans().isAnyInForce(items.timeMillis());
     }
 
     /** Returns about how many more entries it takes to remove all expired and flushed items; 0 if there are none. */

@@ -45,7 +45,7 @@ final class LockConflicts {
             } else if (!blocksWrite(command)) {
                 break;
             } else if (mayWait(command, items.timeMillis())) {
-                transactions.await(channelId, hashOfKey(command));
+                transactions.bans().await(channelId, hashOfKey(command), items.timeMillis());
                 counters.count(Counter.WAITS_FOR_LOCKS);
                 return Applied.stoppedAtLock(answered, hashOfKey(command));
             } else {
@@ -71,6 +71,6 @@ final class LockConflicts {
     }
 
     private static long hashOfKey(CommandReader command) {
-        return Op.isFlush(command.op()) ? Transactions.ALL_KEYS : command.keyHash();
+        return Op.isFlush(command.op()) ? LockBans.ALL_KEYS : command.keyHash();
     }
 }

@@ -65,7 +65,7 @@ public final class ProxyState {
                 tally.add(partition, record);
             }
         }
-        tally.addHolds(transactions.holdsAndAwaitedKeys());
+        tally.addHolds(transactions.bans().size());
     }
 
     /** Returns a batch for each channel whose results can become free. */
@@ -77,7 +77,7 @@ public final class ProxyState {
     }
 
     public List<Integer> holdersExpiredAt(long timeMillis) {
-        return transactions.holdersExpiredAt(timeMillis);
+        return transactions.bans().holdersExpiredAt(timeMillis);
     }
 
     /**

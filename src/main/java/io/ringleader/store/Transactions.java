@@ -3,6 +3,7 @@ package io.ringleader.store;
 import static io.ringleader.invariant.Invariant.audit;
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
+import static io.ringleader.store.LockBans.ALL_KEYS;
 
 import io.ringleader.mark.Marks;
 import io.ringleader.store.StoreCounters.Counter;
@@ -27,7 +28,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -56,36 +56,15 @@ import java.util.stream.Stream;
  * is not thread-safe.
  */
 final class Transactions {
-    /**
-     * A plain command that waits for a locked key keeps new transactions from locking this key, but at most for this
-     * time. Without this rule, new transactions with a condition on the key could keep the command waiting forever.
-     */
-    static final long AWAITED_MILLIS = 1_000;
-
-    /** Used instead of the hash of a key if a command is for all keys, such as flush_all. */
-    static final long ALL_KEYS = 0;
-
     private static final byte[] EMPTY = {};
     private static final int NO_PART = -1;
-    private static final int AWAITED_BYTES = Integer.BYTES + 2 * Long.BYTES;
-
-    /**
-     * A key for which the plain writes of a channel wait. Until the partition's time {@code untilMillis}, new
-     * transactions cannot lock the key.
-     */
-    private record Awaited(long hash, long untilMillis) {}
 
     private final Items items;
     private final StoreCounters counters;
     private final LastChanges lastChanges;
     private final TransactionRecords records = new TransactionRecords();
     private final KeyLocks locks = new KeyLocks();
-    /**
-     * By the id of the channel: the key for which the channel waits. A {@link #hold} is here, too, under the
-     * negative number of its holder.
-     */
-    private final TreeMap<Integer, Awaited> awaited = new TreeMap<>();
-
+    private final LockBans bans = new LockBans();
     private final RunExecutor runs;
     private final PartReader parts = new PartReader();
     private final ItemDraft draft = new ItemDraft();
@@ -195,14 +174,12 @@ final class Transactions {
     }
 
     /**
-     * Called at the beginning of a PREPARE or RUN. Forgets finished transactions, and keys for which plain writes have
-     * waited too long. Returns the record of the transaction; null if there is none yet.
+     * Called at the beginning of a PREPARE or RUN. Forgets finished transactions and expired bans. Returns the record
+     * of the transaction; null if there is none yet.
      */
     private TransactionRecord begin(TransactionId id, byte[] buffer, int at) {
         records.forgetFinished(id, ByteWriter.getLong(buffer, at + TransactionCommands.OLDEST_AT));
-        if (!awaited.isEmpty()) {
-            awaited.values().removeIf(each -> each.untilMillis <= items.timeMillis());
-        }
+        bans.removeExpired(items.timeMillis());
         return records.get(id);
     }
 
@@ -264,7 +241,7 @@ final class Transactions {
     }
 
     private boolean isInTheWay(long hash, boolean write, boolean visible) {
-        return (write ? locks.keeps(hash) : locks.hides(hash, visible)) || (!awaited.isEmpty() && isAwaited(hash));
+        return (write ? locks.keeps(hash) : locks.hides(hash, visible)) || bans.covers(hash);
     }
 
     private byte commit(TransactionId id) {
@@ -355,9 +332,9 @@ final class Transactions {
      */
     private byte hold(int holder, int millis) {
         if (millis == 0) {
-            return awaited.remove(-holder) == null ? Vote.NOTHING : Vote.YES;
+            return bans.endHold(holder) ? Vote.YES : Vote.NOTHING;
         }
-        awaited.put(-holder, new Awaited(ALL_KEYS, items.timeMillis() + millis));
+        bans.hold(holder, items.timeMillis() + millis);
         return hasLocks() ? Vote.BUSY : Vote.YES;
     }
 
@@ -379,13 +356,9 @@ final class Transactions {
                 return false;
             }
         }
-        boolean held = false;
-        for (int left = in.readCount(AWAITED_BYTES); left > 0; left--) {
-            held |= in.readInt() == -holder;
-            in.readLong();
-            in.readLong();
-        }
-        return held;
+        LockBans saved = new LockBans();
+        saved.readFrom(in);
+        return saved.isHeldBy(holder);
     }
 
     /**
@@ -466,19 +439,7 @@ final class Transactions {
     private boolean isTaken(Item item) {
         long hash = parts.hash();
         boolean locked = parts.changes() ? locks.keeps(hash) : locks.hides(hash, item != null);
-        return locked || (!awaited.isEmpty() && isAwaited(hash));
-    }
-
-    private boolean isAwaited(long hash) {
-        return awaited.values().stream().anyMatch(each -> each.hash == hash || each.hash == ALL_KEYS);
-    }
-
-    /**
-     * Whether a plain command waits for some key, or a {@link #hold} is in force. In both cases, new transactions
-     * cannot lock the key now.
-     */
-    boolean isAnyAwaited() {
-        return awaited.values().stream().anyMatch(each -> each.untilMillis > items.timeMillis());
+        return locked || bans.covers(hash);
     }
 
     private static boolean holds(PartReader parts, Item item) {
@@ -645,8 +606,8 @@ final class Transactions {
     }
 
     /**
-     * Returns whether a plain command has to wait before it can change the key with this hash. For {@link #ALL_KEYS},
-     * returns whether any key is locked.
+     * Returns whether a plain command has to wait before it can change the key with this hash. For
+     * {@link LockBans#ALL_KEYS}, returns whether any key is locked.
      */
     boolean blocksWrite(long hash) {
         return hash == ALL_KEYS ? hasLocks() : locks.keeps(hash);
@@ -665,22 +626,8 @@ final class Transactions {
         return hash == ALL_KEYS ? locks.waitUntilMillis() : locks.waitUntilMillis(hash);
     }
 
-    /**
-     * Called when the plain writes of a channel begin to wait for a key. New transactions cannot lock this key until
-     * the channel sends its next batch, or until {@link #AWAITED_MILLIS} have passed.
-     */
-    void await(int node, long hash) {
-        awaited.put(node, new Awaited(hash, items.timeMillis() + AWAITED_MILLIS));
-    }
-
-    /**
-     * Called before the next batch of the channel is executed. From now on, new transactions can lock the key for which
-     * the channel has waited.
-     */
-    void stopAwaiting(int node) {
-        if (!awaited.isEmpty()) {
-            awaited.remove(node);
-        }
+    LockBans bans() {
+        return bans;
     }
 
     // ---- for the resolver of transactions
@@ -712,21 +659,10 @@ final class Transactions {
         return records.all();
     }
 
-    int holdsAndAwaitedKeys() {
-        return awaited.size();
-    }
-
     Stream<TransactionId> refusedBefore(long timeMillis) {
         return records.all().stream()
                 .filter(record -> record.state == State.REFUSED && record.timeMillis < timeMillis)
                 .map(record -> record.id);
-    }
-
-    List<Integer> holdersExpiredAt(long timeMillis) {
-        return awaited.headMap(0).entrySet().stream()
-                .filter(hold -> hold.getValue().untilMillis <= timeMillis)
-                .map(hold -> -hold.getKey())
-                .toList();
     }
 
     // ---- assertions
@@ -774,19 +710,14 @@ final class Transactions {
 
     /** Returns the bytes for a snapshot; empty if there is nothing to remember. Equal states give equal bytes. */
     byte[] snapshot() {
-        if (records.isEmpty() && awaited.isEmpty()) {
+        if (records.isEmpty() && bans.isEmpty()) {
             return EMPTY;
         }
         ByteWriter out = new ByteWriter();
         Collection<TransactionRecord> all = records.all();
         out.putInt(all.size());
         all.forEach(record -> record.writeTo(out));
-        out.putInt(awaited.size());
-        for (Map.Entry<Integer, Awaited> each : awaited.entrySet()) {
-            out.putInt(each.getKey());
-            out.putLong(each.getValue().hash);
-            out.putLong(each.getValue().untilMillis);
-        }
+        bans.writeTo(out);
         return out.toByteArray();
     }
 
@@ -804,9 +735,7 @@ final class Transactions {
             }
             counters.countIf(record.state == State.PREPARED, Counter.TRANSACTIONS_RESTORED);
         }
-        for (int left = in.readCount(AWAITED_BYTES); left > 0; left--) {
-            awaited.put(in.readInt(), new Awaited(in.readLong(), in.readLong()));
-        }
+        bans.readFrom(in);
         if (!in.isAtEnd()) {
             throw new MalformedBytesException("Bytes follow the transactions of a snapshot.");
         }

@@ -214,7 +214,7 @@ public final class TransactionsBesideModel {
             if (flush ? !prepared.isEmpty() : isKept(key)) {
                 if (real.nowMillis() < patienceUntil(flush ? null : key)) {
                     cut = true;
-                    awaited.put(node, Map.entry(flush ? "" : key, real.nowMillis() + Transactions.AWAITED_MILLIS));
+                    awaited.put(node, Map.entry(flush ? "" : key, real.nowMillis() + LockBans.AWAITED_MILLIS));
                 } else {
                     refused = true;
                     expected.add("LOCKED");
