@@ -168,6 +168,11 @@ abstract class Candidate {
         return Set.copyOf(javaLogs);
     }
 
+    /** Names the processes of this system that run Java. */
+    String javaName() {
+        return name;
+    }
+
     boolean runsJava() {
         return !javaLogs.isEmpty();
     }

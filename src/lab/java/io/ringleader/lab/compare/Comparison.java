@@ -58,7 +58,7 @@ final class Comparison implements Callable<Integer> {
 
     @Option(
             names = "--write",
-            description = "Writes the zones into README.md, and the other tables into docs/performance.md.")
+            description = "Writes the tables into docs/performance.md, and a few medians of the zones into README.md.")
     private boolean writes;
 
     @Option(names = "--readme", description = "Writes these tables into this page instead.")
@@ -156,8 +156,8 @@ final class Comparison implements Callable<Integer> {
     private void measureZones(List<Row> rows, List<String> oldPrograms) throws IOException, InterruptedException {
         Zones zones = new Zones(rows, oldPrograms, seconds, turns());
         boolean isComplete = zones.run(rounds) && rows.containsAll(Zones.ROWS) && old == null;
-        if (isComplete) {
-            write("README.md", "zones", zones.summary(command()));
+        if (isComplete && write(MANUAL, "zones", zones.summary(command())) && otherPage == null) {
+            write("README.md", "zones", zones.medians());
         }
     }
 
@@ -220,8 +220,11 @@ final class Comparison implements Callable<Integer> {
         return systems;
     }
 
-    private static boolean isNamed(Candidate system, String part) {
-        return (system.shape() + ".").contains(part) || system.name.contains(part);
+    /** Scripts may still say "read leases", as the names did before release 0.10.0. */
+    static boolean isNamed(Candidate system, String part) {
+        return Stream.of(system.shape() + ".", system.name)
+                .flatMap(name -> Stream.of(name, name.replace(Ringleader.LOCAL_READS, "read leases")))
+                .anyMatch(name -> name.contains(part));
     }
 
     private static String names(List<Candidate> systems) {

@@ -54,6 +54,11 @@ final class ProxiedCluster extends ZonedCluster {
     }
 
     @Override
+    String javaName() {
+        return proxies == 0 ? "the nodes behind HAProxy" : name;
+    }
+
+    @Override
     ClusterSetup newSetup() {
         return super.newSetup().with("cluster.allow_proxies", proxies > 0);
     }
@@ -119,10 +124,6 @@ final class ProxiedCluster extends ZonedCluster {
                 "-db",
                 "-f",
                 Files.writeString(log.resolveSibling("haproxy.cfg"), text).toString());
-    }
-
-    List<Long> nodePids() {
-        return pids().subList(0, NODES);
     }
 
     /** Returns the most resident memory that the first proxy has had since its start. */

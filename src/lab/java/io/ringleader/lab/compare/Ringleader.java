@@ -25,6 +25,9 @@ final class Ringleader extends Candidate {
     /** Starts nodes of the present build. */
     static final String PROGRAM = "bin/ringleader";
 
+    /** Tables name read leases by their setting, because {@code reads = "lease"} is another mode. */
+    static final String LOCAL_READS = "reads = \"local\"";
+
     /** The settings of all clusters in benchmarks. */
     static final Map<String, Object> USUAL =
             Map.of("cluster.name", "\"bench\"", "cluster.peer_secret", "\"known only to the benchmark\"");
@@ -37,7 +40,7 @@ final class Ringleader extends Candidate {
         /** As in production: each node has an address of its own, so the ring spreads the leaders. */
         SPREAD(""),
         /** Spread leaders, and each replica answers gets by itself. */
-        READ_LEASES(", read leases"),
+        READ_LEASES(", " + LOCAL_READS),
         /** Spread leaders, with the partitions of a cluster that may grow. */
         MANY_PARTITIONS(", 64 partitions"),
         /** All nodes have the same address, so one node leads all partitions. */

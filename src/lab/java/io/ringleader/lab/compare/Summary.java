@@ -86,7 +86,7 @@ final class Summary {
         return "\n`%s` measured this on %s:\n%s.\n".formatted(command, ManualPage.machine(), versions(systems));
     }
 
-    private static String versions(List<? extends Candidate> systems) {
+    static String versions(List<? extends Candidate> systems) {
         return systems.stream()
                 .map(system -> system.name.split("[ ,]", -1)[0] + " " + number(system.version()))
                 .distinct()

@@ -1,5 +1,6 @@
 package io.ringleader.lab.compare;
 
+import io.ringleader.config.ReadPolicy.Mode;
 import io.ringleader.lab.bench.BenchException;
 import io.ringleader.lab.bench.BenchOptions;
 import io.ringleader.lab.bench.BenchResult;
@@ -12,7 +13,10 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** Measures three nodes behind one proxy, behind HAProxy, and behind 20 proxies. These rows have a table of their own. */
+/**
+ * Measures three nodes behind one proxy, without a proxy, behind HAProxy, and behind 20 proxies. These rows have a table
+ * of their own.
+ */
 final class ThroughProxies {
     private static final String PREFIX = "proxy: ";
     private static final int KEYS = 2_000;
@@ -23,8 +27,11 @@ final class ThroughProxies {
             this(clients, getRatio, rate, valueMaxBytes, false);
         }
 
-        boolean suits(ProxiedCluster system) {
-            return !usesUnixSocket || system.socket != null;
+        boolean suits(ZonedCluster system) {
+            if (system instanceof ProxiedCluster proxied) {
+                return !usesUnixSocket || proxied.socket != null;
+            }
+            return !usesUnixSocket && !equals(LARGE); // the large values only measure the memory of a proxy
         }
     }
 
@@ -55,8 +62,11 @@ final class ThroughProxies {
     static final List<Row> ROWS = LINES.stream().map(Line::row).toList();
 
     private final Figures figures = new Figures();
-    private final List<ProxiedCluster> systems = new ArrayList<>(
-            List.of(ProxiedCluster.withProxies(1), ProxiedCluster.withHaproxy(), ProxiedCluster.withProxies(20)));
+    private final List<ZonedCluster> systems = new ArrayList<>(List.of(
+            ProxiedCluster.withProxies(1),
+            new ZonedCluster("Ringleader, no proxy", Mode.INDEX, Ringleader.PROGRAM),
+            ProxiedCluster.withHaproxy(),
+            ProxiedCluster.withProxies(20)));
     private final List<Line> lines;
     private final double seconds;
     private final Turns turns;
@@ -72,7 +82,7 @@ final class ThroughProxies {
     boolean run(int rounds) throws IOException, InterruptedException {
         boolean isAnyMissing = systems.removeIf(system -> !system.isInstalled());
         try {
-            for (ProxiedCluster system : systems) {
+            for (ZonedCluster system : systems) {
                 turns.start(system);
                 ReadModes.load(system.storing(KEYS, Load.VALUE_BYTES, true));
                 List<Traffic> warming = Stream.of(SETS, GETS, UNIX_MIX)
@@ -97,7 +107,7 @@ final class ThroughProxies {
     private void measureInTurn(List<Traffic> loads, int rounds)
             throws IOException, InterruptedException, BenchException {
         for (int round = 1; round <= rounds; round++) {
-            for (ProxiedCluster system : Turns.order(systems, round)) {
+            for (ZonedCluster system : Turns.order(systems, round)) {
                 for (Traffic traffic : loads) {
                     if (traffic.suits(system)) {
                         add(system, traffic, round, turns.measure(system, () -> measure(system, traffic)));
@@ -107,7 +117,7 @@ final class ThroughProxies {
         }
     }
 
-    private Turn measure(ProxiedCluster system, Traffic traffic)
+    private Turn measure(ZonedCluster system, Traffic traffic)
             throws IOException, InterruptedException, BenchException {
         ServerCpu nodes = new ServerCpu(system.nodePids());
         BenchResult result = ReadModes.load(options(system, traffic, seconds), new LoadGenerator.Observer() {
@@ -121,7 +131,8 @@ final class ThroughProxies {
                 nodes.end();
             }
         });
-        return new Turn(result.perSecond(), nodes.seconds() * 1e6 / (result.perSecond() * seconds), system.peakMiB());
+        double peakMiB = system instanceof ProxiedCluster proxied ? proxied.peakMiB() : 0;
+        return new Turn(result.perSecond(), nodes.seconds() * 1e6 / (result.perSecond() * seconds), peakMiB);
     }
 
     private void add(Candidate system, Traffic traffic, int round, Turn turn) {
@@ -134,9 +145,10 @@ final class ThroughProxies {
         }
     }
 
-    private static BenchOptions options(ProxiedCluster system, Traffic traffic, double forSeconds) {
+    private static BenchOptions options(ZonedCluster system, Traffic traffic, double forSeconds) {
         return new BenchOptions.Builder(
-                        system.protocol, traffic.usesUnixSocket ? List.of(system.socket) : system.servers)
+                        system.protocol,
+                        traffic.usesUnixSocket ? List.of(((ProxiedCluster) system).socket) : system.servers)
                 .connections(traffic.clients, 1)
                 .keys(KEYS)
                 .valueBytes(Load.VALUE_BYTES, traffic.valueMaxBytes)

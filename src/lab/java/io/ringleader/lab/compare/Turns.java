@@ -118,11 +118,11 @@ final class Turns {
             system.requireRunning();
             percent = threads.compilerPercent();
             seconds = (System.nanoTime() - begunNanos) / 1e9;
-            Rounds.say(system.name + ": after " + Math.round(seconds) + " s of warm-up, the compilers take "
+            Rounds.say(system.javaName() + ": after " + Math.round(seconds) + " s of warm-up, the compilers take "
                     + Figures.number(percent) + " %");
         } while (percent >= QUIET_PERCENT && seconds < warmUpLimitSeconds);
         if (percent >= QUIET_PERCENT) {
-            stillCompiling.add(system.name);
+            stillCompiling.add(system.javaName());
         }
     }
 

@@ -4,10 +4,12 @@ import io.ringleader.config.ReadPolicy.Mode;
 import io.ringleader.lab.bench.BenchException;
 import io.ringleader.lab.bench.BenchOptions;
 import io.ringleader.lab.bench.BenchResult;
+import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.compare.Figures.Row;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
@@ -38,17 +40,29 @@ final class Zones {
 
     private static final Traffic SETS = new Traffic(0, RATE);
     private static final Traffic MIX = new Traffic(GET_RATIO, RATE);
+    private static final Line SET_MEDIAN =
+            millis("sets, median", SETS, result -> result.sets().p50Nanos());
+    private static final Line GET_MEDIAN =
+            millis("9:1, median of gets", MIX, result -> result.gets().p50Nanos());
+    private static final Line GET_P99 =
+            millis("9:1, p99 of gets", MIX, result -> result.gets().p99Nanos());
+    private static final Line SET_RATE = new Line(
+            new Row(PREFIX + "sets of waiting clients", "per second", true), new Traffic(0, 0), BenchResult::perSecond);
     private static final List<Line> LINES = List.of(
-            millis("sets, median", SETS, result -> result.sets().p50Nanos()),
+            SET_MEDIAN,
             millis("sets, p99", SETS, result -> result.sets().p99Nanos()),
-            millis("9:1, median of gets", MIX, result -> result.gets().p50Nanos()),
-            millis("9:1, p99 of gets", MIX, result -> result.gets().p99Nanos()),
+            GET_MEDIAN,
+            GET_P99,
             millis("9:1, median of sets", MIX, result -> result.sets().p50Nanos()),
             millis("9:1, p99 of sets", MIX, result -> result.sets().p99Nanos()),
-            new Line(
-                    new Row(PREFIX + "sets of waiting clients", "per second", true),
-                    new Traffic(0, 0),
-                    BenchResult::perSecond));
+            SET_RATE);
+
+    /** The rows of the README, with their titles there. */
+    private static final Map<Row, String> IN_README = Map.of(
+            SET_MEDIAN.row, "a set, median, ms",
+            GET_MEDIAN.row, "a get, median, ms",
+            GET_P99.row, "a get, p99, ms",
+            SET_RATE.row, "sets per second");
 
     static final List<Row> ROWS = LINES.stream().map(Line::row).toList();
 
@@ -73,8 +87,8 @@ final class Zones {
             systems.add(new ZonedCluster("old " + systems.size(), Mode.INDEX, program));
         }
         if (!comparesBuilds) {
-            systems.add(ProxiedCluster.withProxyInEachZone());
-            systems.add(new ZonedCluster("Ringleader, read leases", Mode.LOCAL, Ringleader.PROGRAM));
+            systems.add(0, ProxiedCluster.withProxyInEachZone());
+            systems.add(new ZonedCluster("Ringleader, " + Ringleader.LOCAL_READS, Mode.LOCAL, Ringleader.PROGRAM));
             systems.addAll(List.of(new Etcd(), Redis.valkey(true)));
         }
     }
@@ -157,7 +171,21 @@ final class Zones {
         return Table.render(figures.rows(), columns);
     }
 
-    /** Returns the table of the README, and the lines below it. */
+    /** Returns the table of the README, and the line below it. */
+    String medians() throws IOException {
+        return medianTable(figures, systems)
+                + "\nMeasured on %s: %s.\n".formatted(ManualPage.machine(), Summary.versions(systems));
+    }
+
+    static String medianTable(Figures figures, List<Candidate> systems) {
+        List<Table.Column> columns = new ArrayList<>(List.of(new Table.Column("", false, IN_README::get)));
+        for (Candidate system : systems) {
+            columns.add(new Table.Column(system.name, true, row -> figures.median(row, system.name)));
+        }
+        return Table.render(ROWS.stream().filter(IN_README::containsKey).toList(), columns);
+    }
+
+    /** Returns the table of the manual, and the lines below it. */
     String summary(String command) throws IOException {
         return table() + Summary.origin(systems, command) + turns.remarks();
     }

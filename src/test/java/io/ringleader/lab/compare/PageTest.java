@@ -58,6 +58,23 @@ class PageTest {
     }
 
     @Test
+    void theReadmeGetsAFewMediansWithoutTheirRanges() {
+        for (int round = 1; round <= 3; round++) {
+            for (Figures.Row row : Zones.ROWS) {
+                figures.add(row, "etcd", round, Zones.ROWS.indexOf(row) + round * round * 10);
+            }
+        }
+        assertThat(Zones.medianTable(figures, List.of(new Etcd()))).isEqualTo("""
+                        |                   | etcd |
+                        | ----------------- | ---: |
+                        | a set, median, ms | 40.0 |
+                        | a get, median, ms | 42.0 |
+                        | a get, p99, ms    | 43.0 |
+                        | sets per second   | 46.0 |
+                        """);
+    }
+
+    @Test
     void theHeadlineMeasuresEveryLineOfTheSummary() {
         Summary.ROWS.forEach(row -> figures.add(row, CLUSTER.name, 1, 7));
         assertThat(Summary.table(figures, List.of(CLUSTER)).lines().filter(line -> line.endsWith("7.00 |")))

@@ -24,6 +24,13 @@ class RowsTest {
     }
 
     @Test
+    void theClusterWithReadLeasesIsFoundByItsSettingAndByItsEarlierName() {
+        assertThat(List.of("local", "leases", "R=3, read leases."))
+                .allMatch(part -> Comparison.isNamed(Ringleader.withReadLeases(3), part))
+                .noneMatch(part -> Comparison.isNamed(CLUSTER, part));
+    }
+
+    @Test
     void withoutAPatternAllRowsAreMeasured() {
         assertThat(Rows.matching("")).isEqualTo(Rows.ALL);
     }
