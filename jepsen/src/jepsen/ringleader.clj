@@ -39,7 +39,7 @@
    :wr           wr/workload})
 
 (def all-nemeses
-  "The faults of test-all, and the order of the columns in the table of all runs."
+  "The faults of test-all."
   [:none :partition :kill :pause :loss :clock :rolling-restart :leaders :all :membership])
 
 (def operating-systems
@@ -47,7 +47,7 @@
    :none   os/noop})
 
 (def crash
-  "The line in a node's log when one of its loops has failed, or when it has found a broken rule."
+  "The line in the log of a node or proxy when one of its loops has failed, or when it has found a broken rule."
   #"(?i)OutOfMemoryError|InvariantViolation|This rule is broken|loop .*failed|stops: ")
 
 (defn- generator [opts workload nemesis]
@@ -78,6 +78,7 @@
         nemesis  (nemesis/package {:faults   faults
                                    :db       db
                                    :nodes    (:nodes opts)
+                                   :proxies  (:proxies opts)
                                    :interval (:nemesis-interval opts)
                                    :skew-max (:clock-skew-max opts)})]
     (merge tests/noop-test
@@ -85,7 +86,8 @@
            ; the settings of the bank
            (select-keys workload [:accounts :total-amount :max-transfer])
            {:name      (str "ringleader " (name (:workload opts)) " "
-                            (str/join "+" (map name (:nemesis opts))))
+                            (str/join "+" (map name (:nemesis opts)))
+                            (when (pos? (:proxies opts)) " proxies"))
             :os        (operating-systems (:os opts))
             :db        db
             :client    (:client workload)
@@ -96,6 +98,7 @@
                           :answers    (rc/answers)
                           :faults     (rc/faults (seq faults))
                           :crash      (checker/log-file-pattern crash "ringleader.log")
+                          :proxy-log  (checker/log-file-pattern crash "proxy.log")
                           :exceptions (checker/unhandled-exceptions)
                           :perf       (checker/perf {:nemeses (:perf nemesis)})
                           :timeline   (timeline/html)
@@ -126,7 +129,7 @@
    [nil "--jar FILE" "The packaged jar"
     :default "../target/ringleader.jar"]
 
-   [nil "--java-opts FLAGS" "Flags for the virtual machine of the nodes"
+   [nil "--java-opts FLAGS" "Flags for the virtual machine of the nodes and proxies"
     :default "-Xmx1344m"]
 
    [nil "--nemesis-interval SECONDS" "About how long something lasts, and how long nothing does; half of it when there are several kinds"
@@ -148,6 +151,11 @@
     :default 6
     :parse-fn parse-long
     :validate [pos? "Must be positive"]]
+
+   [nil "--proxies NUMBER" "Clients use this many proxies, at most one on each node; faults also kill and pause them"
+    :default 0
+    :parse-fn parse-long
+    :validate [nat-int? "Must be 0 or more"]]
 
    ["-r" "--rate HZ" "About how many operations per second"
     :default 50
@@ -204,5 +212,5 @@
                    (cli/test-all-cmd {:tests-fn all-tests
                                       :opt-spec (triple-concurrency (into options test-all-options))})
                    (cli/serve-cmd)
-                   (table/command all-nemeses))
+                   table/command)
             args))

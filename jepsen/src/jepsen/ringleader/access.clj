@@ -1,7 +1,8 @@
 (ns jepsen.ringleader.access
   "How clients reach the nodes, and how errors become completions. A client has one of three habits. The first kind
   stays with its node. The second kind uses a random node for each operation. The third kind shares one connection to
-  its node with all clients of its kind, so their commands are pipelined."
+  its node with all clients of its kind, so their commands are pipelined. In a test with proxies, a proxy takes the
+  place of each node."
   (:require [jepsen [client :as client]]
             [jepsen.ringleader.client :as c]
             [clj-commons.slingshot :refer [throw+ try+]]))
@@ -14,22 +15,34 @@
   [process]
   (nth habits (mod process (count habits))))
 
+(defn proxy-hosts
+  "The nodes whose machines also run a proxy."
+  [test]
+  (take (:proxies test) (:nodes test)))
+
+(defn address
+  "The [host port] for the clients of a node. If the test has proxies, the nodes share them in turn."
+  [test node]
+  (if-let [host (get (zipmap (:nodes test) (cycle (proxy-hosts test))) node)]
+    [host c/proxy-port]
+    [node c/port]))
+
 (defn- connection!
-  "A live connection to the node: one from the map in the atom, or a new one."
-  [connections node]
+  "A live connection for the node: one from the map in the atom, or a new one."
+  [connections test node]
   (locking connections
     (let [conn (get @connections node)]
       (if (and conn (c/open? conn))
         conn
-        (let [conn (c/connect! node)]
+        (let [conn (apply c/connect! (address test node))]
           (swap! connections assoc node conn)
           conn)))))
 
 (defn- connection-for! [{:keys [node own shared]} test process]
   (case (habit process)
-    :stays     (connection! own node)
-    :roams     (connection! own (rand-nth (:nodes test)))
-    :pipelines (connection! shared node)))
+    :stays     (connection! own test node)
+    :roams     (connection! own test (rand-nth (:nodes test)))
+    :pipelines (connection! shared test node)))
 
 (defn complete
   "Calls (f), which completes the operation. Errors complete it as well: with :fail if the operation certainly had no

@@ -20,7 +20,7 @@
                                           (vals (:by-f stats)))))))))
 
 (defn answers
-  "Nodes never give an invalid answer, and clients never throw."
+  "Nodes and proxies never give an invalid answer, and clients never throw."
   []
   (reify checker/Checker
     (check [_ test history opts]
@@ -44,8 +44,8 @@
   (let [says? (fn [word] (some #{word} (tree-seq coll? seq value)))]
     (case f
       (:start-partition :start-loss) true ; they throw if the links are not as expected
-      (:kill :restart)               (says? :ended)
-      :pause                         (says? :paused)
+      (:kill :kill-proxy :restart)   (says? :ended)
+      (:pause :pause-proxy)          (says? :paused)
       :skew-clocks                   (some number? (vals off-by))
       ; :settle-ring throws if an ordered ring never comes into force
       :change-ring                   (or (says? :in-force) (says? :ordered))
@@ -54,7 +54,8 @@
 
 (defn faults
   "Checks that no operation of the nemesis failed, that a fault took effect if the test expects faults, and that no node
-  ended by itself. Counts only the faults that took effect."
+  or proxy ended by itself. Counts only the faults that took effect. Faults of proxies alone are not enough, because the
+  test is named after a fault of the nodes."
   [expected?]
   (reify checker/Checker
     (check [_ test history opts]
@@ -64,9 +65,10 @@
                         (partition-all 2)
                         (map last))
             failed (filter #(or (:exception %) (:error %) (ended-by-itself? %)) ops)
-            done   (filter took-effect? ops)]
+            done   (filter took-effect? ops)
+            named  (remove (comp #{:kill-proxy :pause-proxy} :f) done)]
         {:valid? (cond (seq failed)                      false
-                       (and expected? (empty? done))     :unknown
+                       (and expected? (empty? named))    :unknown
                        :else                             true)
          :counts (into (sorted-map) (frequencies (map :f done)))
          :failed (take 10 failed)}))))

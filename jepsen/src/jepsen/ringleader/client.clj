@@ -20,6 +20,8 @@
 
 (def port 11211)
 
+(def proxy-port 14211)
+
 (def connect-timeout-ms 1000)
 
 (def answer-timeout-ms
@@ -70,7 +72,8 @@
     (String. block StandardCharsets/ISO_8859_1)))
 
 (defn error
-  "The exception map of an error line."
+  "The exception map of an error line. A proxy begins its errors with the same words as a node. It may have sent a
+  write several times, and says \"not applied\" only if no copy can take effect."
   [line]
   {:type (condp #(str/starts-with? %2 %1) line
            "SERVER_ERROR not applied"     ::refused
@@ -204,12 +207,17 @@
       (throw+ (assoc error :verb (first command)))
       ok)))
 
-(defn stats
-  "The node's answer to stats as a map of strings, or nil if it does not answer."
-  [host & args]
+(defn stats-at
+  "The answer to stats at this port as a map of strings. Nil after an error, or without an answer."
+  [host port & args]
   (try+
-    (let [conn (connect! host)]
+    (let [conn (connect! host port)]
       (try
         (:ok (deref (send! conn (into [:stats] args)) answer-timeout-ms nil))
         (finally (close! conn))))
     (catch map? _ nil)))
+
+(defn stats
+  "The node's answer to stats as a map of strings, or nil if it does not answer."
+  [host & args]
+  (apply stats-at host port args))

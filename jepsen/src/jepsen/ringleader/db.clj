@@ -1,6 +1,6 @@
 (ns jepsen.ringleader.db
-  "Installs the packaged jar on a node, and starts, stops, kills and pauses the node. Each function checks that it took
-  effect, and throws if it did not."
+  "Installs the packaged jar on a node, and starts, stops, kills and pauses the node and its proxy. Each function checks
+  that it took effect, and throws if it did not."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [clojure.tools.logging :refer [info]]
@@ -10,7 +10,8 @@
             [jepsen.control [net :as cn]
                             [util :as cu]]
             [jepsen.os.debian :as debian]
-            [jepsen.ringleader.client :as client]
+            [jepsen.ringleader [access :as access]
+                               [client :as client]]
             [clj-commons.slingshot :refer [throw+]])
   (:import (java.nio ByteBuffer ByteOrder)))
 
@@ -24,6 +25,8 @@
   (str dir "/clock"))
 (def data "/var/lib/ringleader")
 (def logfile "/var/log/ringleader.log")
+(def proxy-pidfile (str dir "/proxy.pid"))
+(def proxy-logfile "/var/log/ringleader-proxy.log")
 
 (def peer-port 11212)
 
@@ -34,6 +37,9 @@
   "Nodes have the ids 1, 2, ... in the order of the test's list."
   [test node]
   (inc (.indexOf ^java.util.List (:nodes test) node)))
+
+(defn- has-proxy? [test node]
+  (some #{node} (access/proxy-hosts test)))
 
 ;; The state that nodes report
 
@@ -95,6 +101,11 @@
   [test]
   {:version 1, :nodes (:nodes test), :replicas (min (:replicas test) (count (:nodes test)))})
 
+(defn- zone
+  "In a test with proxies, each machine is a zone."
+  [test node]
+  (str "machine" (node-id test node)))
+
 (defn toml
   "The configuration file for the nodes of a ring."
   [test {:keys [version nodes replicas]}]
@@ -104,6 +115,7 @@
        "partitions = " (:partitions test) "\n"
        "replicas = " replicas "\n"
        "reads = \"" (:reads test) "\"\n"
+       (when (pos? (:proxies test)) "allow_proxies = true\n")
        "[ring]\n"
        "version = " version "\n"
        "[timeouts]\n"
@@ -121,6 +133,7 @@
                 "id = " (node-id test node) "\n"
                 "client = \"" ip ":" client/port "\"\n"
                 "peer = \"" ip ":" peer-port "\"\n"
+                (when (pos? (:proxies test)) (str "zone = \"" (zone test node) "\"\n"))
                 "data = \"" data "\"\n")))))
 
 (defn install! [test]
@@ -135,13 +148,13 @@
   (c/exec :chmod "+x" bin)
   (cu/write-file! (toml test (first-ring test)) config))
 
-;; The process
+;; Processes, which are named by their pid files
 
 (defn pid
-  "The process id of the node, or nil if the node was killed or stopped."
-  []
-  (when (cu/exists? pidfile)
-    (c/exec :cat pidfile)))
+  "The id of the process, or nil if the process was killed or stopped."
+  [file]
+  (when (cu/exists? file)
+    (c/exec :cat file)))
 
 (defn state
   "The kernel's letter for the state of a process, or nil if there is no process or only a zombie."
@@ -161,12 +174,12 @@
                   :log-message    (str "Waiting until " pid " is " (name what))}))
 
 (defn- ended-by-itself?
-  "Whether the node ended by itself: it has a pid file, but does not run. Removes the file."
-  []
-  (when-let [pid (pid)]
+  "Whether the process ended by itself: it has a pid file, but does not run. Removes the file."
+  [file]
+  (when-let [pid (pid file)]
     (when-not (state pid)
-      (info "The node has ended by itself")
-      (c/exec :rm pidfile)
+      (info "The process of" file "has ended by itself")
+      (c/exec :rm file)
       true)))
 
 (defn- signal! [pid signal]
@@ -174,15 +187,27 @@
 
 (defn end!
   "Sends a signal once, and waits until the process has ended."
-  [signal]
-  (if (ended-by-itself?)
+  [file signal]
+  (if (ended-by-itself? file)
     :ended-by-itself
-    (if-let [pid (pid)]
+    (if-let [pid (pid file)]
       (do (signal! pid signal)
           (await-state pid :gone nil?)
-          (c/exec :rm pidfile)
+          (c/exec :rm file)
           :ended)
       :not-running)))
+
+(defn pause-process! [file]
+  (if-let [pid (pid file)]
+    (do (signal! pid "STOP")
+        (await-state pid :paused #{"T"}))
+    :not-running))
+
+(defn resume-process! [file]
+  (if-let [pid (pid file)]
+    (do (signal! pid "CONT")
+        (await-state pid :resumed #(and % (not= "T" %))))
+    :not-running))
 
 (defn set-clock!
   "Changes the clock of the current node at once by this many seconds."
@@ -203,28 +228,32 @@
     (c/exec :gcc :-O2 :-shared :-fPIC :-o clock-library source :-ldl)
     (set-clock! 0)))
 
-(defn- start-process!
-  "Returns :started, :already-running, or :ended-by-itself if the node had ended and had to be started."
-  [test node]
-  (let [ended?  (ended-by-itself?)
+(defn- launch!
+  "Returns :started, :already-running, or :ended-by-itself if the process had ended and had to be started."
+  [test file log arguments]
+  (let [ended?  (ended-by-itself? file)
         started (cu/start-daemon!
                   {:chdir             dir
-                   :logfile           logfile
-                   :pidfile           pidfile
+                   :logfile           log
+                   :pidfile           file
                    :match-executable? false
                    :env               (merge {:RINGLEADER_JAVA_OPTS (:java-opts test)}
                                              (when (:own-clocks? test)
                                                {:LD_PRELOAD clock-library, :JEPSEN_CLOCK clock-file}))}
-                  bin :serve :--config config :--node (node-id test node))]
+                  bin arguments)]
     (if ended? :ended-by-itself started)))
+
+(defn- start-process! [test node]
+  (launch! test pidfile logfile [:serve :--config config :--node (node-id test node)]))
 
 (defn- await-answer
   "Waits until the node answers clients. Otherwise the nemesis could kill it again while it starts."
-  [node]
-  (util/await-fn #(or (client/stats node "raft")
-                      (throw+ {:type ::no-answer, :node node}))
-                 {:retry-interval 200, :log-interval 10000, :timeout ready-timeout-ms
-                  :log-message    (str "Waiting until " node " answers")}))
+  ([node] (await-answer node client/port "raft"))
+  ([node port & arguments]
+   (util/await-fn #(or (apply client/stats-at node port arguments)
+                       (throw+ {:type ::no-answer, :node node, :port port}))
+                  {:retry-interval 200, :log-interval 10000, :timeout ready-timeout-ms
+                   :log-message    (str "Waiting until " node ":" port " answers")})))
 
 (defn start-again!
   "Starts a node that has ended, and waits until it answers."
@@ -237,11 +266,31 @@
   "Restarts the node politely: sends SIGTERM, waits for the end, and starts the node. A paused process would not react
   to the signal."
   [test node]
-  (if (= "T" (c/su (state (pid))))
+  (if (= "T" (c/su (state (pid pidfile))))
     :paused
-    (let [ended (c/su (end! "TERM"))]
+    (let [ended (c/su (end! pidfile "TERM"))]
       (start-again! test node)
       [ended :started])))
+
+(defn start-proxy!
+  "Starts the proxy on the machine of a node, and waits until it accepts connections. It may not serve yet, because
+  another fault may keep it from the nodes. Every second proxy reads in its own zone."
+  [test node]
+  (let [servers (str/join "," (map cn/ip (:nodes test)))
+        result  (c/su (launch! test proxy-pidfile proxy-logfile
+                               (cond-> [:proxy :--cluster "jepsen" :--servers servers
+                                        :--listen (str (cn/ip node) ":" client/proxy-port)]
+                                 (odd? (node-id test node)) (conj :--zone (zone test node)))))]
+    (util/await-fn #(client/close! (client/connect! node client/proxy-port))
+                   {:retry-interval 200, :log-interval 10000, :timeout ready-timeout-ms
+                    :log-message    (str "Waiting until the proxy on " node " listens")})
+    result))
+
+(defn await-proxies
+  "Waits until all proxies serve. Before that, a proxy answers stats with an error."
+  [test]
+  (doseq [node (access/proxy-hosts test)]
+    (await-answer node client/proxy-port)))
 
 (defrecord DB []
   db/DB
@@ -250,40 +299,37 @@
           (when (:own-clocks? test)
             (install-clock!))
           (start-process! test node))
+    (when (has-proxy? test node)
+      (start-proxy! test node))
     (await-answer node))
 
   (teardown! [_ test node]
-    (c/su (when-let [pid (pid)]
+    (c/su (doseq [pid (keep pid [pidfile proxy-pidfile])]
             (c/exec :bash :-c (str "kill -9 " pid " 2>/dev/null || true"))
             (await-state pid :gone nil?))
-          (c/exec :rm :-rf dir data logfile)))
+          (c/exec :rm :-rf dir data logfile proxy-logfile)))
 
   db/Kill
   (start! [_ test node]
     (let [result (c/su (start-process! test node))]
-      (if (= "T" (c/su (state (pid))))
+      (if (= "T" (c/su (state (pid pidfile))))
         :paused
         (do (await-answer node)
             result))))
   (kill! [_ test node]
-    (c/su (end! "KILL")))
+    (c/su (end! pidfile "KILL")))
 
   db/Pause
   (pause! [_ test node]
-    (c/su (if-let [pid (pid)]
-            (do (signal! pid "STOP")
-                (await-state pid :paused #{"T"}))
-            :not-running)))
+    (c/su (pause-process! pidfile)))
   (resume! [_ test node]
-    (c/su (if-let [pid (pid)]
-            (do (signal! pid "CONT")
-                (await-state pid :resumed #(and % (not= "T" %))))
-            :not-running)))
+    (c/su (resume-process! pidfile)))
 
   db/Primary
   (setup-primary! [_ test node]
     ; only one node waits for the whole cluster, because constant questions from all nodes would slow them down
-    (await-ready test))
+    (await-ready test)
+    (await-proxies test))
   (primaries [_ test]
     ; every node leads some partitions, and faults at the busiest leaders have the largest effect
     (let [counts (frequencies (vals (leaders (standings test))))
@@ -294,7 +340,8 @@
 
   db/LogFiles
   (log-files [_ test node]
-    {logfile "ringleader.log"
-     config  "cluster.toml"}))
+    (cond-> {logfile "ringleader.log"
+             config  "cluster.toml"}
+      (has-proxy? test node) (assoc proxy-logfile "proxy.log"))))
 
 (defn db [] (DB.))

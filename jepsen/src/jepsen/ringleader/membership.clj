@@ -73,7 +73,7 @@
   "Kills a node, deletes all its data, and starts it again."
   [test node]
   (on test node (fn []
-                  (db/end! "KILL")
+                  (db/end! db/pidfile "KILL")
                   (c/exec :rm :-rf db/data)))
   [:emptied node (get (c/on-nodes test [node] db/start-again!) node)])
 

@@ -6,7 +6,8 @@
                     [generator :as gen]
                     [nemesis :as n]]
             [jepsen.nemesis.combined :as nc]
-            [jepsen.ringleader [client :as client]
+            [jepsen.ringleader [access :as access]
+                               [client :as client]
                                [db :as rdb]
                                [links :as links]
                                [membership :as membership]]
@@ -195,6 +196,38 @@
      :nemesis         (membership/->Membership (atom nil))
      :perf            #{{:name "ring", :fs #{:change-ring :empty-node :settle-ring}, :start #{}, :stop #{}, :color "#E9DCA0"}}}))
 
+;; Proxies
+
+(defn- heal-proxy! [test node]
+  (if (= "T" (c/su (some-> (rdb/pid rdb/proxy-pidfile) rdb/state)))
+    (c/su (rdb/resume-process! rdb/proxy-pidfile))
+    (rdb/start-proxy! test node)))
+
+(defrecord Proxies []
+  n/Reflection
+  (fs [_] #{:kill-proxy :pause-proxy :heal-proxy})
+
+  n/Nemesis
+  (setup! [this _] this)
+  (invoke! [_ test op]
+    (assoc op :value (c/on-nodes test [(:value op)]
+                                 (fn [test node]
+                                   (case (:f op)
+                                     :kill-proxy  (c/su (rdb/end! rdb/proxy-pidfile "KILL"))
+                                     :pause-proxy (c/su (rdb/pause-process! rdb/proxy-pidfile))
+                                     :heal-proxy  (heal-proxy! test node))))))
+  (teardown! [_ _]))
+
+(defn- proxy-package
+  "Kills or pauses one proxy at a time. The recovery at the end of the test heals the last proxy."
+  [{:keys [interval] :as opts}]
+  {:generator (apply rhythm interval (for [node (shuffle (access/proxy-hosts opts))
+                                           harm (shuffle [:kill-proxy :pause-proxy])
+                                           f    [harm :heal-proxy]]
+                                       {:type :info, :f f, :value node}))
+   :nemesis   (Proxies.)
+   :perf      #{{:name "proxy", :start #{:kill-proxy :pause-proxy}, :stop #{:heal-proxy}, :color "#C5A0E9"}}})
+
 ;; The end of a test
 
 (defrecord Recovery []
@@ -204,10 +237,12 @@
   n/Nemesis
   (setup! [this _] this)
   (invoke! [_ test op]
-    ; a node that ended by itself is started, and reported
-    (let [started (c/on-nodes test (partial db/start! (:db test)))]
+    ; a node or proxy that ended by itself is started, and reported
+    (let [started (c/on-nodes test (partial db/start! (:db test)))
+          proxies (c/on-nodes test (access/proxy-hosts test) heal-proxy!)]
       (rdb/await-ready test)
-      (assoc op :value started)))
+      (rdb/await-proxies test)
+      (assoc op :value {:nodes started, :proxies proxies})))
   (teardown! [_ _]))
 
 (def ^:private recovery-package
@@ -239,9 +274,9 @@
                                                    (rhythm pauses :pause :resume)])))))
 
 (defn package
-  "A nemesis, its generators, and its plots, for the faults in the options :faults, :db, :nodes, :interval and
-  :skew-max. One operation happens at a time, but each fault ends at a time of its own. So several kinds of faults
-  overlap, and then operations follow each other faster."
+  "A nemesis, its generators, and its plots, for the faults in the options :faults, :db, :nodes, :proxies, :interval
+  and :skew-max. One operation happens at a time, but each fault ends at a time of its own. So several kinds of faults
+  overlap, and then operations follow each other faster. A test with faults also harms its proxies."
   [{:keys [faults db interval] :as opts}]
   (let [faults   (set faults)
         leaders? (:leaders faults)
@@ -253,8 +288,9 @@
         pauses   (targets :pause [:one :minority :majority])
         kinds    (count (filter identity [(seq cuts) kills pauses (:loss faults) (:clock faults) (:rolling-restart faults)
                                             (:membership faults)]))
+        proxies? (and (pos? kinds) (pos? (:proxies opts)))
         opts     (assoc opts
-                        :interval (if (< 1 kinds) (/ interval 2) interval)
+                        :interval (if (or proxies? (< 1 kinds)) (/ interval 2) interval)
                         :alone? (= 1 kinds))
         state    (atom {:links links/nothing})]
     (nc/compose-packages
@@ -264,6 +300,7 @@
                (when (:clock faults) (clock-package opts))
                (when (:rolling-restart faults) (restart-package opts))
                (when (or kills pauses) (db-package opts kills pauses))
+               (when proxies? (proxy-package opts))
                recovery-package
                ; after all faults are repaired
                (when (:membership faults) (membership-package opts))]))))

@@ -1,59 +1,56 @@
 (ns jepsen.ringleader.table
-  "The runs in a store directory as a table for documentation: a row for each workload, a column for each nemesis."
+  "The runs in a store directory as a table for documentation, with a row for each run."
   (:require [clojure.edn :as edn]
             [clojure.java.io :as io]
             [clojure.string :as str]
-            [jepsen [checker :as checker]
-                    [cli :as cli]])
+            [jepsen.cli :as cli])
   (:import (java.io File)))
 
-(defn- run
-  "The interesting parts of a results.edn, as [[workload nemesis] counts], or nil if the run is not of this suite."
-  [^File file]
-  (let [directory (.getParentFile file)
-        [_ workload nemesis] (re-matches #"ringleader (\S+) (\S+)" (str (some-> directory .getParentFile .getName)))]
-    ; links to the latest run have other names
-    (when (and workload (re-find #"^\d{8}T" (.getName directory)))
-      (let [{:keys [valid? stats]} (edn/read-string {:default (fn [_ v] v)} (slurp file))]
-        [[workload nemesis]
-         {:runs 1, :valid? valid?, :counts (mapv stats [:ok-count :fail-count :info-count])}]))))
+(defn- runs
+  "The runs of this suite, the oldest first. A run that ended before it was judged has no :results."
+  [store]
+  (sort-by :time
+           (for [^File test (.listFiles (io/file store))
+                 :let  [[_ workload nemesis proxies] (re-matches #"ringleader (\S+) (\S+)( proxies)?" (.getName test))]
+                 :when workload
+                 ^File run (.listFiles test)
+                 ; links to the latest run have other names
+                 :when (re-find #"^\d{8}T" (.getName run))
+                 :let  [file (io/file run "results.edn")]]
+             {:time     (.getName run)
+              :workload workload
+              :nemesis  nemesis
+              :proxies? (some? proxies)
+              :results  (when (.exists file)
+                          (edn/read-string {:default (fn [_ v] v)} (slurp file)))})))
 
-(defn- together [a b]
-  {:runs   (+ (:runs a) (:runs b))
-   :valid? (checker/merge-valid [(:valid? a) (:valid? b)])
-   :counts (mapv + (:counts a) (:counts b))})
-
-(defn- cell [{:keys [runs valid? counts]}]
-  (when runs
-    (str (str/join " / " counts)
-         (when (< 1 runs) (str ", " runs " runs"))
-         (when-not (true? valid?) (str " **" (if (false? valid?) "invalid" "unknown") "**")))))
+(defn- verdict [{:keys [valid?] :as results}]
+  (let [checkers (str/join ", " (sort (for [[k v] results :when (= valid? (:valid? v))] (name k))))]
+    (case valid?
+      true     "valid"
+      false    (str "**invalid** (" checkers ")")
+      :unknown (str "**undecided** (" checkers ")")
+      nil      "**not judged**")))
 
 (defn- line [cells]
   (str "| " (str/join " | " cells) " |"))
 
-(defn table
-  "The number of operations that succeeded, failed, and have an unknown outcome. These nemeses come first, in this
-  order."
-  [directory nemeses]
-  (let [runs    (->> (file-seq (io/file directory))
-                     (filter #(= "results.edn" (.getName ^File %)))
-                     (keep run)
-                     (reduce (fn [m [k v]] (update m k #(if % (together % v) v))) {}))
-        columns (distinct (concat (filter (set (map second (keys runs))) (map name nemeses))
-                                  (sort (map second (keys runs)))))]
-    (str/join "\n"
-              (concat [(line (cons "ok / fail / info" (map #(str "`" % "`") columns)))
-                       (line (repeat (inc (count columns)) "---"))]
-                      (for [workload (sort (distinct (map first (keys runs))))]
-                        (line (cons (str "`" workload "`")
-                                    (map #(cell (runs [workload %])) columns))))))))
+(defn row [{:keys [workload nemesis proxies? results]}]
+  (line [(str "`" workload "`")
+         (str "`" nemesis "`")
+         (if proxies? "proxies" "nodes")
+         (str/join " / " (keep #(get-in results [:stats %]) [:ok-count :fail-count :info-count]))
+         (some->> results :faults :counts vals (reduce +))
+         (verdict results)]))
 
-(defn command
+(defn table [store]
+  (let [head ["workload" "nemesis" "clients use" "ok / fail / info" "faults" "verdict"]]
+    (str/join "\n" (list* (line head) (line (map (constantly "---") head)) (map row (runs store))))))
+
+(def command
   "A command that prints the table."
-  [nemeses]
   {"table" {:opt-spec [cli/help-opt
                        [nil "--store DIRECTORY" "Where the runs are" :default "store"]]
-            :usage    "Prints a table of all runs that were judged."
+            :usage    "Prints a table of all runs."
             :run      (fn [{:keys [options]}]
-                        (println (table (:store options) nemeses)))}})
+                        (println (table (:store options))))}})

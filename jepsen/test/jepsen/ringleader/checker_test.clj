@@ -195,3 +195,12 @@
       (is (valid? checker (h 2)))
       (is (false? (valid? checker (h 1))))
       (is (false? (valid? checker (h nil)))))))
+
+(deftest faults-of-proxies-do-not-replace-the-faults-of-nodes
+  (let [verdict (fn [& ops]
+                  (valid? (rc/faults true)
+                          (apply history (for [[f result] ops, value [nil {"n1" result}]]
+                                           [:nemesis :info f value]))))]
+    (is (= :unknown (verdict [:kill-proxy :ended] [:pause-proxy :paused])))
+    (is (true? (verdict [:kill-proxy :ended] [:kill :ended])))
+    (is (false? (verdict [:kill :ended] [:heal-proxy :ended-by-itself])))))

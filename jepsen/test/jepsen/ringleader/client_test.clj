@@ -113,3 +113,10 @@
 (deftest a-crashed-process-keeps-its-habit
   (is (= (access/habit 4) (access/habit (+ 4 15))))
   (is (= access/habits (map access/habit (range 3)))))
+
+(deftest with-proxies-no-client-uses-a-node
+  (let [nodes     ["a" "b" "c"]
+        addresses (fn [proxies] (map (partial access/address {:nodes nodes, :proxies proxies}) nodes))]
+    (is (= [["a" 11211] ["b" 11211] ["c" 11211]] (addresses 0)))
+    (is (= [["a" 14211] ["b" 14211] ["a" 14211]] (addresses 2)))
+    (is (= [["a" 14211] ["b" 14211] ["c" 14211]] (addresses 4)))))
