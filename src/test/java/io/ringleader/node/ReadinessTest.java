@@ -81,6 +81,50 @@ class ReadinessTest {
         assertThat(cluster.probe(1).store().items()).isEqualTo(200);
     }
 
+    /** Node 3 has missed large writes, and its disk then hangs for this long. */
+    private static OneThreadCluster withSlowCatchUp(long millis) {
+        OneThreadCluster cluster = ready(new OneThreadCluster(96));
+        cluster.kill(3);
+        OneThreadCluster.setKeys(cluster.client(1), 300, i -> "v".repeat(1_000));
+        cluster.start(3);
+        cluster.stallDisk(3, millis);
+        cluster.runMillis(1_500);
+        return cluster;
+    }
+
+    @Test
+    void aRestartedNodeInvitesClientsOnlyWhenItsReplicasHaveCaughtUp() {
+        OneThreadCluster cluster = withSlowCatchUp(2_000);
+        assertThat(version(cluster, 3)).contains("it is starting, and waits for partitions");
+        cluster.runMillis(1_000);
+        assertThat(version(cluster, 3)).startsWith(VERSION);
+    }
+
+    @Test
+    void aNodeThatCatchesUpStillServesTheClientsThatCome() {
+        withSlowCatchUp(60_000).set(3, "k", "v");
+    }
+
+    @Test
+    void aNodeThatCannotCatchUpInvitesClientsAfterAWhile() {
+        OneThreadCluster cluster = withSlowCatchUp(60_000);
+        cluster.runMillis(15_000);
+        assertThat(version(cluster, 3)).startsWith(VERSION);
+    }
+
+    @Test
+    void aRestartedNodeDoesNotWaitForADeadPartition() {
+        OneThreadCluster cluster = withDeadPartitions();
+        int node = List.of(1, 2, 3).stream()
+                .filter(each -> cluster.rafts(each).containsKey(deadPartition(cluster)))
+                .findFirst()
+                .orElseThrow();
+        cluster.kill(node);
+        cluster.start(node);
+        cluster.runMillis(1_500);
+        assertThat(version(cluster, node)).startsWith(VERSION);
+    }
+
     /** Nodes 4 and 5 are dead. Some partitions have lost their majority, and others have not. */
     private static OneThreadCluster withDeadPartitions() {
         OneThreadCluster cluster = ready(new OneThreadCluster(94, options -> {

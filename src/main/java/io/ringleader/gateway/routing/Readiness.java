@@ -21,7 +21,8 @@ import java.util.stream.IntStream;
  *
  * <p>Suppose one of 16 partitions has lost its majority. Then no node can serve it. If all nodes sent their clients
  * away for this reason, the other 15 partitions would not be served either. So one partition that answers is enough.
- * A single node that starts is the exception: it waits for all partitions, because they only have to apply their logs.
+ * A start is the exception. A single node waits for all partitions, because they only have to apply their logs. A node of a
+ * cluster waits until its replicas have {@linkplain #onReplicasBehind caught up}.
  */
 public final class Readiness implements ClusterListener {
     private static final long PROBE_INTERVAL_NANOS = 1_000_000_000L;
@@ -31,6 +32,9 @@ public final class Readiness implements ClusterListener {
      * known no leader of a partition for this time, no node can serve the partition.
      */
     private static final long LEADERS_HEARD_NANOS = 60_000_000_000L;
+
+    /** A restarted node waits at most this long for its replicas. For example, a full disk keeps them from catching up. */
+    private static final long CATCH_UP_MAX_NANOS = 15_000_000_000L;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -68,6 +72,11 @@ public final class Readiness implements ClusterListener {
     private boolean stopping;
     /** Whether {@link #awaited} has been empty once. */
     private boolean hasStarted;
+
+    /** The partitions whose replicas keep this restarted node from being ready. */
+    private List<Integer> behind = List.of();
+
+    private long firstResultNanos;
 
     /**
      * @param isReplaced whether another process has taken over the identity of this node
@@ -109,9 +118,27 @@ public final class Readiness implements ClusterListener {
         return silent;
     }
 
+    /**
+     * Called after a start, again and again while {@link #isCatchingUp}. The results for clients arrive behind the entries
+     * that the replicas have missed, so a busy node would let its clients wait for seconds. The node does not wait for a
+     * partition without a leader.
+     */
+    public void onReplicasBehind(List<Integer> partitions) {
+        noteNewResults();
+        boolean isOver = resultCount > 0
+                && (leaderless.keySet().containsAll(partitions)
+                        || clock.monotonicNanos() - firstResultNanos >= CATCH_UP_MAX_NANOS);
+        behind = isOver || others().isEmpty() ? List.of() : partitions;
+    }
+
+    public boolean isCatchingUp() {
+        return !behind.isEmpty();
+    }
+
     private boolean noteNewResults() {
         boolean any = router.status.resultCount() > resultCount;
         if (any) {
+            firstResultNanos = resultCount == 0 ? clock.monotonicNanos() : firstResultNanos;
             resultCount = router.status.resultCount();
             lastResultNanos = clock.monotonicNanos();
         }
@@ -206,10 +233,10 @@ public final class Readiness implements ClusterListener {
         noteNewResults();
         long silentNanos = clock.monotonicNanos() - lastResultNanos;
         if (resultCount > 0 && silentNanos < graceNanos) {
-            return awaited().isEmpty()
+            List<Integer> missing = isCatchingUp() ? behind : awaited();
+            return missing.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(
-                            "this node serves nothing now: it is starting, and waits for partitions " + awaited());
+                    : Optional.of("this node serves nothing now: it is starting, and waits for partitions " + missing);
         }
         return Optional.of(subject.self + " serves nothing now: no partition has answered it "
                 + (resultCount > 0 ? "for " + silentNanos / NANOS_PER_SECOND + " s" : "since it started")
