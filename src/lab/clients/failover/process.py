@@ -1,4 +1,5 @@
 """Runs the program of a client library."""
+import contextlib
 import os
 import select
 import subprocess
@@ -52,3 +53,8 @@ class Process:
     def stop(self) -> None:
         self.process.kill()
         self.process.wait()
+        # All rounds together start so many processes that open pipes would exceed the 1,024 descriptors of select().
+        assert self.process.stdin and self.process.stdout
+        self.process.stdout.close()
+        with contextlib.suppress(BrokenPipeError):
+            self.process.stdin.close()
