@@ -3,6 +3,7 @@
 # run.sh starts this script. Each argument names a case; without arguments, all cases run.
 # A case builds on the cases before it, so the first wrong case ends the test.
 # With TOOL=kubectl, each change is "helm template | kubectl apply". With KILL=1, the controller is killed again and again.
+# With TRUST=1, the application has no password, and its sidecar logs in for it.
 # shellcheck disable=SC2317,SC2329 # the cases are called by their names
 set -u
 chart=$PWD/deploy/helm here=$PWD/src/lab/kubernetes
@@ -54,9 +55,11 @@ case_install() {
     kubectl create namespace web
     kubectl label namespace db web pod-security.kubernetes.io/enforce=restricted
     for space in db web; do kubectl -n $space create secret generic users --from-literal users=ann:apple; done
+    login='ann apple'
+    if [[ -n ${TRUST:-} ]]; then login='' && echo sidecar.trustLocalClients=true >>values; fi
     change image.tag=this,usersSecret=users,backup.claim=backups,networkPolicy.enabled=true
     has 3
-    helm install cache "$chart" --namespace db --set "$(<values)" --dry-run=client >notes
+    helm install cache "$chart" --namespace db --set "$(paste -sd, values)" --dry-run=client >notes
     kubectl -n web apply -f - <<END
 apiVersion: v1
 kind: Pod
@@ -66,7 +69,7 @@ spec:
       containers:
         - name: shop
           image: shop
-          env: [{ name: LOGIN, value: ann apple }]
+          env: [{ name: LOGIN, value: "$login" }]
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
 $(sed '1,/^Add this/d' notes)
 END
@@ -157,7 +160,8 @@ case_restore() { # into a second release, which has only one machine, and no rig
         --set "image.tag=next,backup.claim=backups,controller.readZones=false,nodeSelector.kubernetes\.io/hostname=$machine"
     logged "$machine.*One machine holds a majority"
     kubectl create job restore --from cronjob/second-backup --dry-run=client -o json |
-        kubectl patch --local -f - -o json -p '{"spec": {"backoffLimit": 0, "template": {"spec": {"containers": [{"name": "backup",
+        kubectl patch --local -f - -o json -p '{"spec": {"backoffLimit": 0, "activeDeadlineSeconds": null,
+            "template": {"spec": {"containers": [{"name": "backup",
             "args": ["ringleader restore /backups/'"$backup"' --config /etc/ringleader/cluster.toml"]}]}}}}' | kubectl create -f -
     job restore
     [[ $(in_pod db.second-0 ringleader keys --prefix shop: --config $file | grep -c 'shop:[0-9]') == 64 ]]
