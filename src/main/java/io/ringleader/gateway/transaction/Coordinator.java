@@ -541,7 +541,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         // The next PREPARE of a slow partition waits behind an ABORT, and a proxy may not keep other locks for that
         // long.
         boolean isProxy = ChannelIds.mayBeProxy(settings.self);
-        transaction.order.onDead(dead, isProxy || nowNanos - dead.beganNanos >= voteWaitMaxNanos);
+        boolean wasTooSlow = isProxy || nowNanos - dead.beganNanos >= voteWaitMaxNanos;
+        transaction.order.onDead(dead, wasTooSlow, settings.voteWaitNanos);
         transaction.attempt = null;
         transaction.place.onBusy();
         List<Key> stale = dead.staleKey().stream().toList();

@@ -39,9 +39,9 @@ final class PrepareOrder {
     }
 
     /** @param wasTooSlow whether a late vote would probably be too late for the next attempt, too */
-    void onDead(TransactionAttempt dead, boolean wasTooSlow) {
+    void onDead(TransactionAttempt dead, boolean wasTooSlow, long voteWaitNanos) {
         dead.busy().forEach(contended::set);
-        slow = wasTooSlow && dead.refusedKey() == null ? dead.late() : NONE;
+        slow = wasTooSlow && dead.refusedKey() == null ? dead.late(voteWaitNanos) : NONE;
         hasLockedInVain |= dead.hasLocked() && dead.busy().findAny().isPresent();
         attempt++;
     }

@@ -63,6 +63,8 @@ final class TransactionAttempt implements ResultHandler {
     private static final long ABOUT_BYTES = 64;
     /** See {@link #askAgain}. Two attempts may wait for each other, so one of them must give up. */
     private static final int REPEATS_MAX = 4;
+    /** A vote that takes this many times as long as the first vote shows a slow partition, even in a slow cluster. */
+    private static final int MUCH_SLOWER = 4;
 
     final TransactionId id;
     /** The memory that the coordinator counts for this attempt. */
@@ -83,13 +85,12 @@ final class TransactionAttempt implements ResultHandler {
     /** Groups of partitions. The attempt asks a group when all earlier groups have voted. */
     private final List<int[]> order;
 
-    /**
-     * The partitions whose votes were missing when the attempt first withdrew a vote. Empty if even the first vote was
-     * slow, because then the whole cluster is slow.
-     */
+    /** The partitions whose votes were missing when the attempt first withdrew a vote. */
     private int[] late = {};
 
-    private boolean wasFirstVoteFast;
+    // How long the first and the last vote have taken, to within a tick of the coordinator
+    private long firstVoteNanos;
+    private long lastVoteNanos;
 
     private Outcome told = Outcome.OPEN;
     final long beganNanos;
@@ -410,16 +411,17 @@ final class TransactionAttempt implements ResultHandler {
      * @return whether this call has withdrawn a vote
      */
     boolean loseInterest(long nowNanos, long voteWaitNanos, long maxNanos, boolean hasWithdrawn) {
+        lastVoteNanos = isPreparing() ? nowNanos - beganNanos : lastVoteNanos;
         if (told != Outcome.OPEN || partitions.length == 1) {
             return false;
         }
         for (int i = 0; i < partitions.length; i++) {
             if (opInFlight[i] == NONE && prepareSent[i]) {
                 if (withdrawAtNanos.isEmpty()) {
-                    wasFirstVoteFast = nowNanos - beganNanos < voteWaitNanos;
+                    firstVoteNanos = nowNanos - beganNanos;
                     long mostNanos = coordinator.lockWaitMillis() * Clock.NANOS_PER_MILLI / 2;
-                    long moreNanos = hasWithdrawn ? mostNanos : Math.min(mostNanos, nowNanos - beganNanos);
-                    long nextVoteNanos = order.size() > 1 ? (nowNanos - beganNanos) * 9 / 8 : 0;
+                    long moreNanos = hasWithdrawn ? mostNanos : Math.min(mostNanos, firstVoteNanos);
+                    long nextVoteNanos = order.size() > 1 ? firstVoteNanos * 9 / 8 : 0;
                     long limitNanos = Math.max(maxNanos, nextVoteNanos);
                     withdrawAtNanos = OptionalLong.of(nowNanos + Math.min(limitNanos, voteWaitNanos + moreNanos));
                 }
@@ -428,7 +430,7 @@ final class TransactionAttempt implements ResultHandler {
                 }
                 withdrawAtNanos = OptionalLong.of(nowNanos + voteWaitNanos);
                 Marks.reached("a coordinator withdraws a transaction that waits too long");
-                if (wasFirstVoteFast && late.length == 0) {
+                if (late.length == 0) {
                     late = missing();
                 }
                 ballot.ask(i);
@@ -585,8 +587,13 @@ final class TransactionAttempt implements ResultHandler {
                 .toList();
     }
 
-    int[] late() {
-        return late;
+    /**
+     * Returns the partitions that were too slow for this attempt. Returns none if all partitions were slow, because asking
+     * them in turn would then take nearly twice as long.
+     */
+    int[] late(long voteWaitNanos) {
+        boolean wereAllSlow = firstVoteNanos >= voteWaitNanos && lastVoteNanos < MUCH_SLOWER * firstVoteNanos;
+        return wereAllSlow ? new int[0] : late;
     }
 
     /** Returns the partitions that were asked and have not voted. */

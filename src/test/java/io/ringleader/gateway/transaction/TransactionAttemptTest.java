@@ -208,13 +208,15 @@ class TransactionAttemptTest {
 
     /** Partition 0 has the name. Partition 1 votes later than any attempt may wait. */
     private void loseToSlowPartition() {
-        sendNamed();
-        loseAfterFirstVote(side.next());
+        loseWithVotesAfter(0, ClientSide.COMMAND_TIMEOUT_MILLIS / 2);
     }
 
-    private void loseAfterFirstVote(Asked first) {
+    private void loseWithVotesAfter(long firstMillis, long lastMillis) {
+        sendNamed();
+        Asked first = side.next();
+        side.world.runMillis(firstMillis);
         side.vote(first, Vote.YES);
-        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 2);
+        side.world.runMillis(lastMillis - firstMillis);
         side.answerAll(each -> side.vote(each, each.op() == Op.PREPARE ? Vote.YES : Vote.GONE));
         side.world.runMillis(LONGEST_PAUSE_MILLIS);
     }
@@ -230,11 +232,14 @@ class TransactionAttemptTest {
 
     @Test
     void ifAllPartitionsWereSlowTheNextAttemptAsksThemAtOnce() {
-        sendNamed();
-        Asked first = side.next();
-        side.world.runMillis(ClientSide.ATTEMPT_MILLIS * 9 / 8);
-        loseAfterFirstVote(first);
+        loseWithVotesAfter(ClientSide.ATTEMPT_MILLIS * 9 / 8, ClientSide.ATTEMPT_MILLIS * 4);
         assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(0, 1);
+    }
+
+    @Test
+    void aMuchSlowerPartitionIsAskedFirstEvenInASlowCluster() {
+        loseWithVotesAfter(ClientSide.ATTEMPT_MILLIS, ClientSide.ATTEMPT_MILLIS * 9 / 2);
+        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(1);
     }
 
     @Test
