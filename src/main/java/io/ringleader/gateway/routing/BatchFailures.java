@@ -3,6 +3,7 @@ package io.ringleader.gateway.routing;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.loop.Clock;
+import io.ringleader.store.command.ChannelIds;
 import java.util.List;
 
 /** Gives errors to the handlers of commands that have timed out, that were refused, or that their clients have given up. */
@@ -23,10 +24,14 @@ final class BatchFailures {
      */
     void dropUnwantedWrites(Batch batch) {
         if (batch.queue.write && clock.monotonicNanos() - batch.deadlineNanos >= 0) {
-            failAll(batch, "the command could not be sent in time");
+            failAll(batch, subject() + " could not send the command in time");
         } else if (batch.hasGivenUpWrite()) {
             batch.takeOut(Batch.Waiting::isGivenUp, settings).failAll(true, ResultHandler.GIVEN_UP);
         }
+    }
+
+    private String subject() {
+        return ChannelIds.mayBeProxy(routes.self) ? "this proxy" : "this node";
     }
 
     /** Fails the batches that have waited too long behind earlier batches. */

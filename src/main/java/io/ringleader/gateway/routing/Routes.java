@@ -31,7 +31,7 @@ public final class Routes {
 
     public final Outages outages;
 
-    private final int self;
+    final int self;
     private Ring ring;
     private final Clock clock;
     /** How long a batch avoids a node that did not answer it. */
