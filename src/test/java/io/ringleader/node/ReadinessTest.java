@@ -106,6 +106,11 @@ class ReadinessTest {
     }
 
     @Test
+    void toolsCountANodeThatCatchesUpAsServing() {
+        assertThat(withSlowCatchUp(60_000).stats(3, "stats")).containsEntry("accepting_conns", "1");
+    }
+
+    @Test
     void aNodeThatCannotCatchUpInvitesClientsAfterAWhile() {
         OneThreadCluster cluster = withSlowCatchUp(60_000);
         cluster.runMillis(15_000);
@@ -121,7 +126,7 @@ class ReadinessTest {
                 .orElseThrow();
         cluster.kill(node);
         cluster.start(node);
-        cluster.runMillis(1_500);
+        cluster.runMillis(2_500);
         assertThat(version(cluster, node)).startsWith(VERSION);
     }
 

@@ -120,15 +120,21 @@ public final class Readiness implements ClusterListener {
 
     /**
      * Called after a start, again and again while {@link #isCatchingUp}. The results for clients arrive behind the entries
-     * that the replicas have missed, so a busy node would let its clients wait for seconds. The node does not wait for a
-     * partition without a leader.
+     * that the replicas have missed, so a busy node would let its clients wait for seconds. The node waits only briefly
+     * for a partition without a leader.
      */
     public void onReplicasBehind(List<Integer> partitions) {
         noteNewResults();
         boolean isOver = resultCount > 0
-                && (leaderless.keySet().containsAll(partitions)
+                && (partitions.stream().allMatch(this::staysLeaderless)
                         || clock.monotonicNanos() - firstResultNanos >= CATCH_UP_MAX_NANOS);
         behind = isOver || others().isEmpty() ? List.of() : partitions;
+    }
+
+    /** A busy leader may be heard later than the leader that has sent the first result. */
+    private boolean staysLeaderless(int partition) {
+        long nowNanos = clock.monotonicNanos();
+        return nowNanos - Math.max(firstResultNanos, leaderless.getOrDefault(partition, nowNanos)) >= NANOS_PER_SECOND;
     }
 
     public boolean isCatchingUp() {
@@ -188,7 +194,7 @@ public final class Readiness implements ClusterListener {
             return;
         }
         leaderless.remove(partition);
-        if (trouble().isPresent()) {
+        if (outage().isPresent()) {
             read(partition);
         }
     }
@@ -215,7 +221,7 @@ public final class Readiness implements ClusterListener {
 
     /** Returns whether this gateway serves nothing, and reaches no other node. */
     public boolean isCutOff() {
-        return reached(others()) == 0 && trouble().isPresent();
+        return reached(others()) == 0 && outage().isPresent();
     }
 
     private boolean reachesMajority() {
@@ -225,6 +231,17 @@ public final class Readiness implements ClusterListener {
 
     /** Returns why clients should use another gateway now; empty if they can use this gateway. */
     public Optional<String> trouble() {
+        return outage().or(() -> waitingFor(behind));
+    }
+
+    private static Optional<String> waitingFor(List<Integer> partitions) {
+        return partitions.isEmpty()
+                ? Optional.empty()
+                : Optional.of("this node serves nothing now: it is starting, and waits for partitions " + partitions);
+    }
+
+    /** A node that only catches up has no outage: it votes and executes commands, so tools must not take it for dead. */
+    private Optional<String> outage() {
         if (stopping) {
             return Optional.of(subject.self + " is stopping");
         } else if (isReplaced.getAsBoolean()) {
@@ -233,10 +250,7 @@ public final class Readiness implements ClusterListener {
         noteNewResults();
         long silentNanos = clock.monotonicNanos() - lastResultNanos;
         if (resultCount > 0 && silentNanos < graceNanos) {
-            List<Integer> missing = isCatchingUp() ? behind : awaited();
-            return missing.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of("this node serves nothing now: it is starting, and waits for partitions " + missing);
+            return waitingFor(awaited());
         }
         return Optional.of(subject.self + " serves nothing now: no partition has answered it "
                 + (resultCount > 0 ? "for " + silentNanos / NANOS_PER_SECOND + " s" : "since it started")
@@ -264,7 +278,7 @@ public final class Readiness implements ClusterListener {
     }
 
     public void report(BiConsumer<String, Long> stat) {
-        stat.accept("accepting_conns", trouble().isEmpty() ? 1L : 0L);
+        stat.accept("accepting_conns", outage().isEmpty() ? 1L : 0L);
         stat.accept("replaced", isReplaced.getAsBoolean() ? 1L : 0L);
         stat.accept("nodes_reached", reached(others()));
         stat.accept("majority_reached", reachesMajority() ? 1L : 0L);
