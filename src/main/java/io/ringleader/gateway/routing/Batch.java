@@ -85,8 +85,10 @@ final class Batch {
     /** The id of the request with which this batch was last sent; 0 if the router does not wait for a result. */
     private long requestId;
 
-    /** The ids of earlier requests with the same bytes that got no result in time, see {@link Requests}. */
-    private final List<Long> earlierIds = new ArrayList<>();
+    /** By id: the targets of earlier requests with the same bytes that got no result in time, see {@link Requests}. */
+    private final Map<Long, Integer> earlier = new HashMap<>();
+    /** The target of the earlier request that was answered last. */
+    int lateTarget;
 
     int target;
     /** Only for reads: whether the batch was sent to a {@linkplain Routes#nearReplica near replica}, not to the leader. */
@@ -284,7 +286,7 @@ final class Batch {
     void onAttempt(long id, int node, int relay, long nowNanos) {
         expect(requestId == 0, "an attempt ends before the next attempt begins");
         expect(!isAudited() || queue.inFlight.contains(this), "only a batch in flight is sent");
-        require(!queue.write || uncertain || earlierIds.isEmpty(), "an unanswered attempt has an unknown outcome");
+        require(!queue.write || uncertain || earlier.isEmpty(), "an unanswered attempt has an unknown outcome");
         requestId = id;
         target = node;
         via = relay;
@@ -329,7 +331,7 @@ final class Batch {
     }
 
     private boolean hasOpenRequest() {
-        return requestId != 0 || !earlierIds.isEmpty();
+        return requestId != 0 || !earlier.isEmpty();
     }
 
     boolean hasGivenUpWrite() {
@@ -345,7 +347,8 @@ final class Batch {
     boolean onResult(long id) {
         require(!isAudited() || queue.inFlight.contains(this), "only a batch in flight has open requests");
         if (id != requestId) {
-            earlierIds.remove(id);
+            lateTarget = earlier.getOrDefault(id, target);
+            earlier.remove(id);
             return false;
         }
         requestId = 0;
@@ -363,7 +366,7 @@ final class Batch {
     /** Prepares another attempt. The partition may have applied the batch, or may still apply it. */
     void giveUpAttempt(String error) {
         expect(requestId != 0, "only an open attempt is given up");
-        earlierIds.add(requestId);
+        earlier.put(requestId, target);
         requestId = 0;
         uncertain = true;
         lastError = error;
@@ -376,8 +379,8 @@ final class Batch {
         }
         open.remove(requestId);
         requestId = 0;
-        earlierIds.forEach(open::remove);
-        earlierIds.clear();
+        earlier.keySet().forEach(open::remove);
+        earlier.clear();
     }
 
     /** Called when the target has named another node as the leader, and this gateway reaches that leader. */

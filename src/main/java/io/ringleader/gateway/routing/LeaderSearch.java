@@ -131,6 +131,19 @@ public final class LeaderSearch {
         return OptionalInt.of(leader);
     }
 
+    /**
+     * Called if an earlier copy gets the answer BUSY. Its target leads and is only slow, so writes return there. Suppose a
+     * starved leader refuses every second write after its pauses: a search among the followers would cost seconds each time.
+     * Reads stay where they are, because a follower that lags may also answer BUSY.
+     */
+    OptionalInt targetAfterLateBusy(Batch batch) {
+        if (!batch.queue.write || clock.monotonicNanos() - batch.deadlineNanos >= 0) {
+            return NOT_NOW;
+        }
+        batch.reached(batch.lateTarget);
+        return targetAfterElection(batch, batch.lateTarget);
+    }
+
     /** Called after NOT_LEADER or LOST, and after each refusal in a proxy's zone. The result may name the leader. */
     OptionalInt targetAfterRefusal(Batch batch, BatchResult result) {
         if (batch.atNearReplica) {

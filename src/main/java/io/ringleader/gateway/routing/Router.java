@@ -168,7 +168,7 @@ public final class Router {
 
     // ---- 3. return the results
 
-    /** Called when a node has answered. Accepts the results of any copy, but ignores refusals of earlier copies. */
+    /** Called when a node has answered. Accepts the results of any copy, but only the last copy can fail the batch. */
     public void onBatchResult(BatchResult result) {
         Batch batch = requests.answered(result.requestId());
         if (batch == null) {
@@ -182,6 +182,8 @@ public final class Router {
             onResults(batch, result);
         } else if (isLastCopy) {
             onRefusal(batch, result);
+        } else if (result.status() == BatchResult.Status.BUSY) {
+            leaders.targetAfterLateBusy(batch).ifPresent(target -> attempt(batch, target));
         }
     }
 
@@ -278,7 +280,8 @@ public final class Router {
                 leaders.targetAfterRefusal(batch, result).ifPresent(target -> attempt(batch, target));
             case UNREACHABLE -> leaders.onUnreachable(batch);
             case BUSY -> {
-                batch.onError("node " + batch.target + " has too many uncommitted writes, or still applies its log");
+                batch.onError("node " + batch.target
+                        + " has too many uncommitted writes, or still applies its log, or was paused");
                 batch.backOff(clock.monotonicNanos());
             }
             case STALE -> {

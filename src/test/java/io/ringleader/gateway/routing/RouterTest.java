@@ -66,6 +66,25 @@ class RouterTest extends RouterHarness {
         assertThat(client.heard()).isEmpty();
     }
 
+    @Test
+    void aLateBusyOfTheLeaderEndsTheSearchForAnotherLeader() {
+        Asked first = sendSet();
+        answerBusyLate(first);
+        assertThat(side.next().node()).isEqualTo(first.node());
+    }
+
+    @Test
+    void aLateBusyDoesNotCallAReadBack() {
+        answerBusyLate(get());
+        assertThat(side.asked).isEmpty();
+    }
+
+    private void answerBusyLate(Asked first) {
+        side.world.runUntil(() -> !side.asked.isEmpty(), ClientSide.COMMAND_TIMEOUT_MILLIS);
+        assertThat(side.next().node()).isNotEqualTo(first.node());
+        side.respond(BatchResult.failed(first.request().id(), BatchResult.Status.BUSY));
+    }
+
     /** The first batch times out. The next batch waits behind it, and would time out only later. */
     @Test
     void noCommandIsExecutedBehindAWriteThatFailedSilently() {
