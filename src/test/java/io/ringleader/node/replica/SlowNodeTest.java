@@ -61,7 +61,7 @@ class SlowNodeTest extends RaftHostHarness {
     @Test
     void aLeaderRefusesTheWritesThatHaveWaitedDuringALongPause() {
         becomeLeader();
-        assertThat(statusOf(askDuringPause(900))).isEqualTo(Status.NOT_LEADER);
+        assertThat(statusOf(askDuringPause(900))).isEqualTo(Status.BUSY);
         assertThat(group.raft.lastIndex()).isEqualTo(1);
 
         world.runMillis(HEARTBEAT_MILLIS);
