@@ -14,8 +14,11 @@ import java.util.function.IntPredicate;
 public record CatchUpWatch(Loop raftLoop, RaftHost replicas, Loop clientLoop, Readiness readiness) {
     private static final long INTERVAL_NANOS = 20 * Clock.NANOS_PER_MILLI;
 
+    /** Called before the loops run. */
     public void start() {
-        check(partition -> true);
+        if (!replicas.groups().isEmpty()) {
+            check(partition -> true);
+        }
     }
 
     private void check(IntPredicate wasBehind) {
