@@ -53,7 +53,7 @@ public record BatchResult(
         LOST,
         /** Not sent, because there is no connection to the target. */
         UNREACHABLE,
-        /** Not done: too many entries wait to be committed, or to be written to the leader's disk. */
+        /** Not done: the node or the link has too much work, or the leader has just paused. */
         BUSY,
         /**
          * Not done: the partition has already applied a later batch of the asking node, or a batch of a newer process

@@ -85,9 +85,12 @@ final class Batch {
     /** The id of the request with which this batch was last sent; 0 if the router does not wait for a result. */
     private long requestId;
 
-    /** By id: the targets of earlier requests with the same bytes that got no result in time, see {@link Requests}. */
+    /**
+     * The ids of earlier requests with the same bytes that have no result, see {@link Requests}. The value is the target if
+     * the request went there directly and timed out; otherwise {@code Servers.NO_NODE}.
+     */
     private final Map<Long, Integer> earlier = new HashMap<>();
-    /** The target of the earlier request that was answered last. */
+    /** The value in {@link #earlier} of the request that was answered last. */
     int lateTarget;
 
     int target;
@@ -347,7 +350,7 @@ final class Batch {
     boolean onResult(long id) {
         require(!isAudited() || queue.inFlight.contains(this), "only a batch in flight has open requests");
         if (id != requestId) {
-            lateTarget = earlier.getOrDefault(id, target);
+            lateTarget = earlier.getOrDefault(id, Servers.NO_NODE);
             earlier.remove(id);
             return false;
         }
@@ -366,10 +369,15 @@ final class Batch {
     /** Prepares another attempt. The partition may have applied the batch, or may still apply it. */
     void giveUpAttempt(String error) {
         expect(requestId != 0, "only an open attempt is given up");
-        earlier.put(requestId, target);
+        earlier.putIfAbsent(requestId, Servers.NO_NODE);
         requestId = 0;
         uncertain = true;
         lastError = error;
+    }
+
+    void timeOutAttempt() {
+        earlier.put(requestId, via == Servers.NO_NODE ? target : Servers.NO_NODE);
+        giveUpAttempt("node " + target + " does not answer");
     }
 
     /** Forgets all requests of this batch, and removes their ids from the set. */

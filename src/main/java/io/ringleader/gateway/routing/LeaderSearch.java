@@ -110,7 +110,7 @@ public final class LeaderSearch {
 
     /** Gives up the attempt that got no result in time, and chooses another node. */
     OptionalInt targetAfterTimeout(Batch batch) {
-        batch.giveUpAttempt("node " + batch.target + " does not answer");
+        batch.timeOutAttempt();
         if (batch.atNearReplica) {
             avoidNearReplica(batch);
             return leaveNearReplica(batch, leaders[batch.partition()]);
@@ -132,16 +132,19 @@ public final class LeaderSearch {
     }
 
     /**
-     * Called if an earlier copy gets the answer BUSY. Its target leads and is only slow, so writes return there. Suppose a
-     * starved leader refuses every second write after its pauses: a search among the followers would cost seconds each time.
-     * Reads stay where they are, because a follower that lags may also answer BUSY.
+     * Called if an earlier copy gets the answer BUSY. If that copy has timed out, its target probably leads and is only slow,
+     * so writes return there. Suppose a starved leader refuses every second write after its pauses: a search among the
+     * followers would cost seconds each time. Reads stay where they are, because a follower that lags also answers BUSY.
      */
     OptionalInt targetAfterLateBusy(Batch batch) {
-        if (!batch.queue.write || clock.monotonicNanos() - batch.deadlineNanos >= 0) {
+        int busy = batch.lateTarget;
+        if (busy == Servers.NO_NODE || !batch.queue.write || clock.monotonicNanos() - batch.deadlineNanos >= 0) {
             return NOT_NOW;
         }
-        batch.reached(batch.lateTarget);
-        return targetAfterElection(batch, batch.lateTarget);
+        batch.reached(busy);
+        OptionalInt target = targetAfterElection(batch, busy);
+        batch.onError("node " + busy + " is busy, or was paused");
+        return target;
     }
 
     /** Called after NOT_LEADER or LOST, and after each refusal in a proxy's zone. The result may name the leader. */

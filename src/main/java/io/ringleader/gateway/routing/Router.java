@@ -280,8 +280,7 @@ public final class Router {
                 leaders.targetAfterRefusal(batch, result).ifPresent(target -> attempt(batch, target));
             case UNREACHABLE -> leaders.onUnreachable(batch);
             case BUSY -> {
-                batch.onError("node " + batch.target
-                        + " has too many uncommitted writes, or still applies its log, or was paused");
+                batch.onError("node " + batch.target + " has too many uncommitted writes, or still applies its log");
                 batch.backOff(clock.monotonicNanos());
             }
             case STALE -> {

@@ -79,10 +79,21 @@ class RouterTest extends RouterHarness {
         assertThat(side.asked).isEmpty();
     }
 
-    private void answerBusyLate(Asked first) {
+    @Test
+    void twoBusyNodesDoNotSendAWriteBackAndForth() {
+        Asked second = answerBusyLate(sendSet());
+        side.next();
+        side.respond(BatchResult.failed(second.request().id(), BatchResult.Status.BUSY));
+        assertThat(side.asked).isEmpty();
+    }
+
+    /** Returns the copy that has gone to another node meanwhile. */
+    private Asked answerBusyLate(Asked first) {
         side.world.runUntil(() -> !side.asked.isEmpty(), ClientSide.COMMAND_TIMEOUT_MILLIS);
-        assertThat(side.next().node()).isNotEqualTo(first.node());
+        Asked second = side.next();
+        assertThat(second.node()).isNotEqualTo(first.node());
         side.respond(BatchResult.failed(first.request().id(), BatchResult.Status.BUSY));
+        return second;
     }
 
     /** The first batch times out. The next batch waits behind it, and would time out only later. */
