@@ -103,17 +103,9 @@ final class JepsenRun {
                 new NamespaceCluster(nemesis.nodes(), settings(), nemesis.features(), plan.changedClasses())) {
             files = new RunFiles(directory);
             try (proxies) {
-                cluster.startAll();
-                cluster.awaitReady();
-                placement = cluster.placement();
-                proxies.start(plan.proxies(), cluster, directory);
-                journal.begin();
-                work(cluster);
+                startAndWork(cluster);
             } catch (UnavailableException e) {
                 throw e;
-            } catch (NotReadyError e) {
-                clusterCheck.endedBy(e);
-                checkAlive(cluster); // a crash must not pass for a slow start
             } catch (IOException | AssertionError e) {
                 clusterCheck.endedBy(e);
             } finally {
@@ -124,6 +116,21 @@ final class JepsenRun {
             }
         }
         return judge(files);
+    }
+
+    private void startAndWork(NamespaceCluster cluster) throws IOException, InterruptedException {
+        try {
+            cluster.startAll();
+            cluster.awaitReady();
+            placement = cluster.placement();
+            proxies.start(plan.proxies(), cluster, directory);
+            journal.begin();
+            work(cluster);
+        } catch (NotReadyError e) {
+            clusterCheck.endedBy(e);
+            checkAlive(cluster); // a crash must not pass for a slow start
+            proxies.requireAlive();
+        }
     }
 
     /** The number of threads is random, because the result must not depend on which loops share a thread. */

@@ -59,6 +59,11 @@ public final class Proxies implements AutoCloseable {
         all.forEach(BridgeProxy::awaitReady);
     }
 
+    /** Fails if a proxy has ended by itself. */
+    public void requireAlive() {
+        all.stream().filter(proxy -> !proxy.equals(harmed)).forEach(BridgeProxy::requireAlive);
+    }
+
     /** Kills all proxies before it checks their logs, because a check may fail. */
     @Override
     public void close() {
