@@ -292,6 +292,52 @@ class RevertedMachineTest {
         assertThat(cluster.stats(1, "stats raft")).containsKey(partition + ":reverted");
     }
 
+    /** The only replica is on node 2, which stops when the ring has just given the partition back to node 1. */
+    @Test
+    void aFormerSingleNodeWaitsForANodeThatHasLeftTheRingWithTheData() {
+        startSingleNode(14, 1);
+        cluster.set(1, "key", "old");
+        snapshot = cluster.disk(1).copy(1);
+        cluster.apply(1, 1, 2);
+        cluster.awaitPlacement();
+        cluster.apply(1, 2);
+        cluster.awaitPlacement();
+        cluster.set(2, "key", "new");
+        cluster.runMillis(12_000);
+        cluster.kill(1);
+        cluster.replaceDisk(1, snapshot);
+        RingRecord both = cluster.ring().withVersion(4).withNodes(1, List.of(cluster.member(1), cluster.member(2)));
+        cluster.configure(1, cluster.file(both));
+        cluster.start(1);
+        cluster.runUntil(() -> isReverted(1), 5_000, "node 1 notices its loss");
+        cluster.runMillis(500);
+        RingRecord back = both.withNodes(1, List.of(cluster.member(1)));
+        assertThat(cluster.order(2, back)).isEqualTo("STORED");
+        cluster.runUntil(() -> cluster.node(1).ring().equals(Optional.of(back)), 3_000, "node 1 has the ring");
+        cluster.kill(2);
+        cluster.runMillis(5_000);
+
+        assertThat(cluster.client(1).ask("get key")).startsWith("SERVER_ERROR");
+        cluster.start(2);
+        cluster.awaitLeaders().awaitPlacement();
+        assertThat(cluster.client(1).value("key")).isEqualTo("new");
+    }
+
+    @Test
+    void theOnlyReplicaDoesNotWaitForANodeThatHadLeftBeforeTheSnapshot() {
+        cluster = OneThreadCluster.running(15, options -> options.replicas = 1);
+        cluster.apply(1, 1, 3);
+        cluster.awaitPlacement();
+        cluster.putAway(2);
+        takeSnapshot(cluster);
+        String key = cluster.keyOf(cluster.ledBy(3).get(0), 0);
+        cluster.set(1, key, "lost");
+        cluster.runMillis(1_500);
+        revert();
+        cluster.start(3);
+        cluster.set(1, key, "new");
+    }
+
     @Test
     void aRingThatItHasAppliedAloneDoesNotReplaceTheRealRing() {
         revertToSingleNode(11);

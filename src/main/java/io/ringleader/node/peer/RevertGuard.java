@@ -20,8 +20,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,16 +54,18 @@ public final class RevertGuard {
 
     private final ClusterEntry entry;
     private final LogPositions history;
-    private final IntPredicate reaches;
+    private final PeerDirectory directory;
     private final Loop loop;
     private final Clock clock;
     /** By partition: since when its reverted replica has seemed to be the only replica. */
     private final Map<Integer, Long> aloneSinceNanos = new HashMap<>();
 
     private boolean isPolling;
+    /** The ring of the reverted directory; empty if an earlier process has noticed the revert. */
+    private Optional<RingRecord> revertedRing = Optional.empty();
 
-    public RevertGuard(ClusterEntry entry, LogPositions history, IntPredicate reaches, Loop loop, Clock clock) {
-        this.reaches = reaches;
+    public RevertGuard(ClusterEntry entry, LogPositions history, PeerDirectory directory, Loop loop, Clock clock) {
+        this.directory = directory;
         this.loop = loop;
         this.entry = entry;
         this.history = history;
@@ -125,6 +128,7 @@ public final class RevertGuard {
         }
         replicas.groups().forEach(group -> reverted.put(group.partition, group.raft.id()));
         aloneSinceNanos.clear();
+        revertedRing = entry.reverted().isEmpty() ? Optional.of(entry.ring()) : revertedRing;
         entry.onReverted(reverted);
         markReplicas(replicas);
     }
@@ -207,10 +211,16 @@ public final class RevertGuard {
 
     /**
      * Returns whether silence proves that there are no other voters. Suppose the ring has just gone from three replicas to
-     * one, and this node is cut off: the other nodes still have the partition, with all its writes.
+     * one, and this node is cut off: the other nodes still have the partition, with all its writes. If the ring has changed
+     * since the reverted state, even a node that has left the ring may still have the partition.
      */
     private boolean wouldHearOfVoters(RingRecord ring, int self) {
-        return ring.version() == 1 || ring.nodeIds().stream().allMatch(node -> node == self || reaches.test(node));
+        Set<Integer> holders = new TreeSet<>(ring.nodeIds());
+        if (!revertedRing.equals(Optional.of(ring))) {
+            holders.addAll(directory.book.entries().keySet());
+        }
+        holders.remove(self);
+        return ring.version() == 1 || holders.stream().allMatch(directory.peers::isReached);
     }
 
     private static boolean isOnlyServer(PartitionGroup group) {
