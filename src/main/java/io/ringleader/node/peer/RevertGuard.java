@@ -61,8 +61,11 @@ public final class RevertGuard {
     private final Map<Integer, Long> aloneSinceNanos = new HashMap<>();
 
     private boolean isPolling;
-    /** The ring of the reverted directory; empty if an earlier process has noticed the revert. */
-    private Optional<RingRecord> revertedRing = Optional.empty();
+    private final RingRecord startRing;
+    /** Whether {@link #startRing} is the ring of the reverted state. An earlier process may have adopted a newer ring. */
+    private boolean hasNoticedFirst;
+
+    private Set<Integer> lastAwaited = Set.of();
 
     public RevertGuard(ClusterEntry entry, LogPositions history, PeerDirectory directory, Loop loop, Clock clock) {
         this.directory = directory;
@@ -70,6 +73,7 @@ public final class RevertGuard {
         this.entry = entry;
         this.history = history;
         this.clock = clock;
+        startRing = entry.ring();
     }
 
     /** Returns how far the log has reached; {@link LogEnd#NONE} if other nodes must not learn this now. */
@@ -128,7 +132,7 @@ public final class RevertGuard {
         }
         replicas.groups().forEach(group -> reverted.put(group.partition, group.raft.id()));
         aloneSinceNanos.clear();
-        revertedRing = entry.reverted().isEmpty() ? Optional.of(entry.ring()) : revertedRing;
+        hasNoticedFirst |= replicas.groups().stream().noneMatch(PartitionGroup::isReverted);
         entry.onReverted(reverted);
         markReplicas(replicas);
     }
@@ -191,12 +195,19 @@ public final class RevertGuard {
                 .filter(group -> isReverted(group.partition, group.raft.id()))
                 .filter(RevertGuard::isOnlyServer)
                 .toList();
-        Optional<Ring> ring = alone.isEmpty()
-                ? Optional.empty()
-                : entry.confirmedRing()
-                        .filter(record -> wouldHearOfVoters(
-                                record, Servers.nodeOf(alone.get(0).raft.id())))
-                        .map(RingRecord::ring);
+        Optional<RingRecord> confirmed = alone.isEmpty() ? Optional.empty() : entry.confirmedRing();
+        Set<Integer> awaited = confirmed
+                .map(record ->
+                        unheardNodes(record, Servers.nodeOf(alone.get(0).raft.id())))
+                .orElse(Set.of());
+        if (!awaited.isEmpty() && !awaited.equals(lastAwaited)) {
+            log.warn(
+                    "The reverted replicas wait for nodes {}, which may have newer data. Start these nodes, even if they"
+                            + " have left the ring. Run \"ringleader recover\" only if they are gone for good.",
+                    awaited);
+        }
+        lastAwaited = awaited;
+        Optional<Ring> ring = confirmed.filter(any -> awaited.isEmpty()).map(RingRecord::ring);
         long nowNanos = clock.monotonicNanos();
         for (PartitionGroup group : alone) {
             List<Integer> self = List.of(Servers.nodeOf(group.raft.id()));
@@ -210,17 +221,17 @@ public final class RevertGuard {
     }
 
     /**
-     * Returns whether silence proves that there are no other voters. Suppose the ring has just gone from three replicas to
+     * Returns the nodes that this node does not reach, and that may have other voters. Suppose the ring has just gone from three replicas to
      * one, and this node is cut off: the other nodes still have the partition, with all its writes. If the ring has changed
      * since the reverted state, even a node that has left the ring may still have the partition.
      */
-    private boolean wouldHearOfVoters(RingRecord ring, int self) {
+    private Set<Integer> unheardNodes(RingRecord ring, int self) {
         Set<Integer> holders = new TreeSet<>(ring.nodeIds());
-        if (!revertedRing.equals(Optional.of(ring))) {
+        if (!hasNoticedFirst || !startRing.equals(ring)) {
             holders.addAll(directory.book.entries().keySet());
         }
-        holders.remove(self);
-        return ring.version() == 1 || holders.stream().allMatch(directory.peers::isReached);
+        holders.removeIf(node -> node == self || directory.peers.isReached(node));
+        return ring.version() == 1 ? Set.of() : holders;
     }
 
     private static boolean isOnlyServer(PartitionGroup group) {

@@ -84,6 +84,30 @@ class RecoveryTest {
     }
 
     @Test
+    void aRevertedOnlyReplicaContinuesWithoutARemovedNodeThatIsGone() throws InterruptedException {
+        start(3, 1);
+        MemoryDisk snapshot = cluster.disk(3).copy(1);
+        List<Integer> before = cluster.ring().ring().partitionsOf(3);
+        cluster.apply(1, 1, 3);
+        cluster.awaitPlacement();
+        int kept = before.stream()
+                .filter(cluster.ring().ring().partitionsOf(3)::contains)
+                .findFirst()
+                .orElseThrow();
+        cluster.runMillis(2_000);
+        cluster.putAway(2);
+        cluster.kill(3);
+        cluster.replaceDisk(3, snapshot);
+        cluster.start(3);
+        cluster.runMillis(5_000);
+        assertThat(cluster.stats(3, "stats raft")).containsKey(kept + ":reverted");
+
+        recover();
+
+        cluster.set(1, cluster.keyOf(kept, 0), "new");
+    }
+
+    @Test
     void theLastNodeFillsTwoEmptyDisks() throws InterruptedException {
         lose(1, 2);
         cluster.wipe(1);
