@@ -182,6 +182,10 @@ class RevertedMachineTest {
     @Test
     void theOnlyReplicaOfAPartitionGoesOn() {
         takeSnapshot(OneThreadCluster.running(6, options -> options.replicas = 1));
+        revertAndRequireWrites();
+    }
+
+    private void revertAndRequireWrites() {
         String key = cluster.keyOf(cluster.ledBy(3).get(0), 0);
         cluster.set(1, key, "lost");
         cluster.runMillis(1_500);
@@ -330,12 +334,7 @@ class RevertedMachineTest {
         cluster.awaitPlacement();
         cluster.putAway(2);
         takeSnapshot(cluster);
-        String key = cluster.keyOf(cluster.ledBy(3).get(0), 0);
-        cluster.set(1, key, "lost");
-        cluster.runMillis(1_500);
-        revert();
-        cluster.start(3);
-        cluster.set(1, key, "new");
+        revertAndRequireWrites();
     }
 
     @Test
