@@ -202,8 +202,9 @@ public final class RevertGuard {
                 .orElse(Set.of());
         if (!awaited.isEmpty() && !awaited.equals(lastAwaited)) {
             log.warn(
-                    "The reverted replicas wait for nodes {}, which may have newer data. Start these nodes, even if they"
-                            + " have left the ring. Run \"ringleader recover\" only if they are gone for good.",
+                    "The reverted replicas wait for nodes {}, which may have newer data. Start these nodes. A removed"
+                            + " node needs a file that still names it. Run \"ringleader recover\" only if they are gone"
+                            + " for good.",
                     awaited);
         }
         lastAwaited = awaited;
