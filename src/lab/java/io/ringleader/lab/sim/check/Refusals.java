@@ -32,6 +32,8 @@ final class Refusals {
     private final long[] mostDurableBytes;
     /** By partition: the size of its largest replica. */
     private final long[] sizes;
+    /** When {@link #sizes} were measured. */
+    private long lookMillis;
     /** When a node was last nearly full. */
     private long fullMillis = -REPORTS_MILLIS;
     /** When a node last found a partition silent. */
@@ -76,6 +78,7 @@ final class Refusals {
                         each -> Math.max(sizes[each], node.probe().store().usedBytes(each)));
             }
         }
+        lookMillis = cluster.nowMillis();
         fullMillis = fullestBytes() >= roomBytes() / 100 * FULL_PERCENT ? cluster.nowMillis() : fullMillis;
     }
 
@@ -94,10 +97,12 @@ final class Refusals {
 
     /** Called when a leader evicts. Requires that the partitions of some node have recently nearly filled this node. */
     void onEviction() {
+        // A flush may empty the store just after the store has chosen the victims, so the previous sizes count, too.
+        long previousBytes = cluster.nowMillis() - lookMillis > REPORTS_MILLIS ? 0 : fullestBytes();
         look();
         long wantedBytes = WAITING_BATCHES * cluster.config().limits().batchMaxBytes();
         long leastBytes = roomBytes() / 100 * FULL_PERCENT - Math.min(wantedBytes, roomBytes() / 2);
-        if (cluster.nowMillis() - fullMillis > REPORTS_MILLIS && fullestBytes() < leastBytes) {
+        if (cluster.nowMillis() - fullMillis > REPORTS_MILLIS && Math.max(previousBytes, fullestBytes()) < leastBytes) {
             throw cluster.failure("A leader evicts without need: no node has more than " + fullestBytes() + " of "
                     + roomBytes() + " bytes");
         }
