@@ -375,9 +375,10 @@ final class Batch {
         lastError = error;
     }
 
-    void timeOutAttempt() {
+    /** Like {@link #giveUpAttempt}, if the target may only be slow. */
+    void timeOutAttempt(String error) {
         earlier.put(requestId, via == Servers.NO_NODE ? target : Servers.NO_NODE);
-        giveUpAttempt("node " + target + " does not answer");
+        giveUpAttempt(error);
     }
 
     /** Forgets all requests of this batch, and removes their ids from the set. */

@@ -110,7 +110,7 @@ public final class LeaderSearch {
 
     /** Gives up the attempt that got no result in time, and chooses another node. */
     OptionalInt targetAfterTimeout(Batch batch) {
-        batch.timeOutAttempt();
+        batch.timeOutAttempt("node " + batch.target + " does not answer");
         if (batch.atNearReplica) {
             avoidNearReplica(batch);
             return leaveNearReplica(batch, leaders[batch.partition()]);
@@ -283,7 +283,7 @@ public final class LeaderSearch {
             }
             for (Batch batch : queue.inFlight) {
                 if (batch.awaitsResultFrom(node)) {
-                    batch.giveUpAttempt(error);
+                    batch.timeOutAttempt(error);
                     routes.missed(batch);
                     tryAnotherLater(batch);
                 }

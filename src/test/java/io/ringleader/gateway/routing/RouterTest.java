@@ -74,6 +74,17 @@ class RouterTest extends RouterHarness {
     }
 
     @Test
+    void aWriteReturnsToALeaderThatWasSilentAndThenAnswersBusy() {
+        Asked first = sendSet();
+        side.loop.execute(() -> {
+            side.router.leaders.onReach(first.node(), false);
+            side.router.leaders.onReach(first.node(), true);
+        });
+        answerBusyLate(first);
+        assertThat(side.next().node()).isEqualTo(first.node());
+    }
+
+    @Test
     void aLateBusyDoesNotCallAReadBack() {
         answerBusyLate(get());
         assertThat(side.asked).isEmpty();
