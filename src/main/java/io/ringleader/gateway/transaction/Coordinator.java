@@ -116,6 +116,8 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
 
     /** After a transaction has insisted, this gateway expects many rivals for 1 / CROWDED_SHARE of the timeout. */
     private static final int CROWDED_SHARE = 5;
+    /** An attempt asks a busy participant again only within 1 / KEEPING_SHARE of the timeout. */
+    private static final int KEEPING_SHARE = 5;
 
     /** The search for an older rival looks at this many transactions, to save processor time. */
     private static final int OLDER_RIVALS_MAX = 16;
@@ -395,12 +397,15 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         return transaction.client == null ? transaction.wasGivenUp : transaction.client.hasGivenUp();
     }
 
+    /** A slow attempt keeps no locks. Leaders may have aborted it, and then each further PREPARE gets the vote BUSY. */
     @Override
     public boolean mayKeepLocks(TransactionAttempt attempt) {
         Transaction transaction = ofAttempts.get(attempt.id.number());
+        long nowNanos = clock.monotonicNanos();
         return transaction.client != null
                 && transaction.rivalry.hasLost()
-                && transaction.rivalry.isOld(clock.monotonicNanos())
+                && transaction.rivalry.isOld(nowNanos)
+                && nowNanos - attempt.beganNanos < settings.timeoutNanos / KEEPING_SHARE
                 && !transaction.isNearlyLate();
     }
 

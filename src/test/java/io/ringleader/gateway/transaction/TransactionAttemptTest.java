@@ -198,6 +198,16 @@ class TransactionAttemptTest {
     }
 
     @Test
+    void aSlowAttemptDoesNotAskABusyPartitionAgain() {
+        lockFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
+        Asked prepare = side.next();
+        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 5);
+        side.asked.clear();
+        side.vote(prepare, Vote.BUSY);
+        assertThat(side.asked).noneMatch(each -> each.request().write() && each.op() == Op.PREPARE);
+    }
+
+    @Test
     void anOldTransactionReleasesItsLocksIfThePartitionStaysBusy() {
         lockFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
         for (int i = 0; i < 5; i++) {
