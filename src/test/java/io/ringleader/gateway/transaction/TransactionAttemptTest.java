@@ -175,11 +175,15 @@ class TransactionAttemptTest {
     }
 
     private void lockFirstKeyAtAge(long millis) {
+        askForFirstKeyAtAge(millis);
+        answer(Op.PREPARE, Vote.YES);
+    }
+
+    private void askForFirstKeyAtAge(long millis) {
         client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
         lockInVain();
         side.world.standStillMillis(millis);
         side.world.runMillis(LONGEST_PAUSE_MILLIS);
-        answer(Op.PREPARE, Vote.YES);
     }
 
     @Test
@@ -199,12 +203,13 @@ class TransactionAttemptTest {
 
     @Test
     void aSlowAttemptDoesNotAskABusyPartitionAgain() {
-        lockFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
+        askForFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
         Asked prepare = side.next();
         side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 5);
         side.asked.clear();
-        side.vote(prepare, Vote.BUSY);
-        assertThat(side.asked).noneMatch(each -> each.request().write() && each.op() == Op.PREPARE);
+        side.vote(prepare, Vote.YES);
+        answer(Op.PREPARE, Vote.BUSY);
+        assertThat(side.asked).anyMatch(each -> each.request().write() && each.op() == Op.ABORT);
     }
 
     @Test
