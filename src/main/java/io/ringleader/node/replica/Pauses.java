@@ -26,11 +26,12 @@ final class Pauses {
     /** The running time until which requests may be older than a long pause. */
     private long oldRequestsEndNanos = Long.MIN_VALUE;
 
-    // A period begins with a pause.
+    // A period begins with a pause, or at the end of a period in which the node was starved.
     private long periodBeginNanos;
     private long periodPausedNanos;
     private int periodPauses;
     private long nextWarningNanos = Long.MIN_VALUE;
+    private volatile boolean isStarved;
 
     /** @param longPauseNanos for how long a write may be on its way to the leader */
     Pauses(long heartbeatNanos, long longPauseNanos) {
@@ -50,7 +51,7 @@ final class Pauses {
         if (isLong(pausedNanos)) {
             oldRequestsEndNanos = runningNanos(nowNanos) + heartbeatNanos;
         }
-        warnIfStarved(pausedNanos, nowNanos);
+        checkStarvation(pausedNanos, nowNanos);
         return pausedNanos;
     }
 
@@ -64,6 +65,11 @@ final class Pauses {
         return isLong(currentNanos(nowNanos)) || runningNanos(nowNanos) < oldRequestsEndNanos;
     }
 
+    /** Returns whether repeated pauses have taken a quarter of the last period. Any thread may call this. */
+    boolean isStarved() {
+        return isStarved;
+    }
+
     /** The loop may have stopped up to two heartbeat intervals before the pause begins to count. */
     private boolean isLong(long pausedNanos) {
         return pausedNanos > 0 && pausedNanos + 2 * heartbeatNanos >= longPauseNanos;
@@ -73,18 +79,19 @@ final class Pauses {
         return nowNanos > beginNanos ? nowNanos - beginNanos : 0;
     }
 
-    /** Warns at most once a minute if repeated pauses have taken a quarter of a period. */
-    private void warnIfStarved(long pausedNanos, long nowNanos) {
+    /** Decides at the end of a period whether the node is starved, and warns at most once a minute. */
+    private void checkStarvation(long pausedNanos, long nowNanos) {
         if (pausedNanos > 0) {
-            periodBeginNanos = periodPauses == 0 ? nowNanos - pausedNanos : periodBeginNanos;
+            periodBeginNanos = periodPauses == 0 && !isStarved ? nowNanos - pausedNanos : periodBeginNanos;
             periodPausedNanos += pausedNanos;
             periodPauses++;
         }
         long periodNanos = nowNanos - periodBeginNanos;
-        if (periodPauses == 0 || periodNanos < PERIOD_NANOS) {
+        if ((periodPauses == 0 && !isStarved) || periodNanos < PERIOD_NANOS) {
             return;
         }
-        if (periodPauses >= STARVED_PAUSES && 4 * periodPausedNanos >= periodNanos && nowNanos >= nextWarningNanos) {
+        isStarved = periodPauses >= STARVED_PAUSES && 4 * periodPausedNanos >= periodNanos;
+        if (isStarved && nowNanos >= nextWarningNanos) {
             nextWarningNanos = nowNanos + WARNING_NANOS;
             log.warn(
                     "This node gets too little processor time: it did not run for {} of the last {} ms, so commands are"
@@ -92,6 +99,7 @@ final class Pauses {
                     periodPausedNanos / Clock.NANOS_PER_MILLI,
                     periodNanos / Clock.NANOS_PER_MILLI);
         }
+        periodBeginNanos = nowNanos;
         periodPausedNanos = 0;
         periodPauses = 0;
     }

@@ -21,6 +21,7 @@ import io.ringleader.store.command.TransactionId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * Finds out the outcome of transactions whose coordinator has failed, and sends the outcome to all participants. Each
@@ -39,6 +40,7 @@ public final class TransactionResolver implements ClusterListener {
     private final Router router;
     private final Coordinator coordinator;
     private final Clock clock;
+    private final BooleanSupplier isStarved;
 
     private final long timeoutMillis;
     private final Map<TransactionId, Settlement> underWay = new HashMap<>();
@@ -52,10 +54,12 @@ public final class TransactionResolver implements ClusterListener {
     private long settled;
 
     /** @param timeoutMillis every client gets its reply within this time */
-    public TransactionResolver(Router router, Coordinator coordinator, Clock clock, long timeoutMillis) {
+    public TransactionResolver(
+            Router router, Coordinator coordinator, Clock clock, BooleanSupplier isStarved, long timeoutMillis) {
         this.router = router;
         this.coordinator = coordinator;
         this.clock = clock;
+        this.isStarved = isStarved;
         this.timeoutMillis = timeoutMillis;
     }
 
@@ -106,17 +110,21 @@ public final class TransactionResolver implements ClusterListener {
         // If the transaction holds no keys, it is committed here, and only its record is left. Keep the record for a
         // while: the coordinator may only be slow, and it needs the records of the participants until its client has a
         // reply.
-        return each.holdsKeys() ? isAbandoned(each.id()) || ageMillis >= timeoutMillis : ageMillis >= 2 * timeoutMillis;
+        boolean isAbandoned = isAbandoned(each.id(), ageMillis);
+        return each.holdsKeys() ? isAbandoned || ageMillis >= timeoutMillis : ageMillis >= 2 * timeoutMillis;
     }
 
     /** Returns whether the process that has begun the transaction has probably ended, or cannot be reached. */
-    private boolean isAbandoned(TransactionId id) {
+    private boolean isAbandoned(TransactionId id, long ageMillis) {
         if (id.node() == coordinator.self()) {
             // Returns true if an earlier process of this node has begun the transaction, or if this process has taken a
             // higher incarnation since it began the transaction.
             return !coordinator.isMine(id);
         }
-        return !router.routes.reaches(id.node()) || incarnations.getOrDefault(id.node(), 0L) > id.incarnation();
+        // A starved node often loses healthy gateways for a moment, so it waits as long as for a proxy that it hears.
+        boolean trustsSilence = !isStarved.getAsBoolean() || ageMillis >= LockTimes.leaderPins(timeoutMillis);
+        return (trustsSilence && !router.routes.reaches(id.node()))
+                || incarnations.getOrDefault(id.node(), 0L) > id.incarnation();
     }
 
     /** Returns how many transactions of failed coordinators this process has ended. */

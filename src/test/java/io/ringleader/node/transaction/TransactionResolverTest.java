@@ -3,6 +3,7 @@ package io.ringleader.node.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.transaction.LockTimes;
 import io.ringleader.node.ClientSide;
 import io.ringleader.store.Unsettled;
 import io.ringleader.store.command.Op;
@@ -13,12 +14,37 @@ import org.junit.jupiter.api.Test;
 
 class TransactionResolverTest {
     private final ClientSide side = new ClientSide();
+    private boolean isStarved;
+    private final TransactionResolver resolver = new TransactionResolver(
+            side.router, side.coordinator, side.world, () -> isStarved, ClientSide.COMMAND_TIMEOUT_MILLIS);
+
+    @Test
+    void aLeaderEndsTheTransactionOfASilentNodeAtOnce() {
+        reportLockOfSilentNode();
+        assertThat(side.next().op()).isEqualTo(Op.SETTLE);
+    }
+
+    @Test
+    void aStarvedLeaderEndsTheTransactionOfASilentNodeOnlyAfterAWait() {
+        isStarved = true;
+        reportLockOfSilentNode();
+        side.world.runMillis(LockTimes.leaderPins(ClientSide.COMMAND_TIMEOUT_MILLIS) + 1);
+        assertThat(side.asked).isEmpty();
+        reportLockOfSilentNode();
+        assertThat(side.next().op()).isEqualTo(Op.SETTLE);
+    }
+
+    private void reportLockOfSilentNode() {
+        side.loop.execute(() -> {
+            side.router.onLeaderChanged(0, 1);
+            side.router.leaders.onReach(2, false);
+            resolver.onUnsettled(0, List.of(new Unsettled(new TransactionId(2, 1, 1), true, new int[] {0})));
+        });
+    }
 
     /** Node 2 has led the partition before node 1, and its message comes late. */
     @Test
     void aLateMessageOfAFormerLeaderDoesNotPreventTheRecovery() {
-        TransactionResolver resolver =
-                new TransactionResolver(side.router, side.coordinator, side.world, ClientSide.COMMAND_TIMEOUT_MILLIS);
         long earlier = side.router.incarnation.current() - 1;
         Unsettled abandoned = new Unsettled(new TransactionId(1, earlier, 1), true, new int[] {0});
         side.loop.execute(() -> {
@@ -44,8 +70,6 @@ class TransactionResolverTest {
 
     /** Returns the request to the second partition. */
     private ClientSide.Asked refuseInFirstOfTwoPartitions() {
-        TransactionResolver resolver =
-                new TransactionResolver(side.router, side.coordinator, side.world, ClientSide.COMMAND_TIMEOUT_MILLIS);
         TransactionId id = new TransactionId(1, side.router.incarnation.current() - 1, 1);
         side.loop.execute(() -> {
             side.router.onLeaderChanged(0, 1);
