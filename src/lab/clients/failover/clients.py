@@ -33,6 +33,7 @@ class Client:
     silent_flaws: dict[str, set[str]] = field(default_factory=dict)  # the same, but only if a node hangs or is cut off
     default_flaws: dict[str, set[str]] = field(default_factory=dict)  # the same with the default settings, even through the proxy
     spins: bool = False  # whether the library loops forever if a connection ends during a write
+    reconnect_seconds: int = 0  # how long the library may miss a new proxy, whatever its settings are
     place: Path | None = None  # SID or CONDA
 
     def releases(self, *places: Path) -> list["Client"]:
@@ -174,7 +175,7 @@ CLIENTS = [
     Client("memcache-client", "memcache_client_client.js", npm("memcache-client")),
     Client("folsom", "Folsom.java", jar("folsom")),
     Client("spymemcached", "Spymemcached.java", jar("spymemcached")),
-    Client("xmemcached", "Xmemcached.java", jar("xmemcached")),
+    Client("xmemcached", "Xmemcached.java", jar("xmemcached"), reconnect_seconds=2),
     *Client("gomemcache", "gomemcache.go", debian("golang-github-bradfitz-gomemcache-dev"), default_flaws=HARDLY_WAITS).releases(SID),
     Client("Cache::Memcached", "cache_memcached.pl", perl("Cache::Memcached"), flaws=HIDES_ERRORS),
     Client("Cache::Memcached::Fast", "cache_memcached_fast.pl", perl("Cache::Memcached::Fast")),

@@ -6,9 +6,13 @@
 static memcached_st *client(const char *settings)
 {
     if (strcmp(settings, "recipe") != 0) {
-        const char *servers = strcmp(settings, "timeout") == 0 ? "--SERVER=127.0.0.1:11211 --POLL-TIMEOUT=6000 --RETRY-TIMEOUT=0"
-                                                               : "--SERVER=127.0.0.1:11211";
-        return memcached(servers, strlen(servers));
+        int has_timeout = strcmp(settings, "timeout") == 0;
+        const char *servers = has_timeout ? "--SERVER=127.0.0.1:11211 --POLL-TIMEOUT=6000" : "--SERVER=127.0.0.1:11211";
+        memcached_st *cache = memcached(servers, strlen(servers));
+        if (has_timeout) {
+            memcached_behavior_set(cache, MEMCACHED_BEHAVIOR_RETRY_TIMEOUT, -1);
+        }
+        return cache;
     }
     const char *servers = "--SERVER=10.0.0.1:11211 --SERVER=10.0.0.2:11211 --SERVER=10.0.0.3:11211";
     memcached_st *cache = memcached(servers, strlen(servers));

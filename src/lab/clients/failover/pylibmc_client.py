@@ -6,7 +6,7 @@ from trial import serve
 if sys.argv[1] == "defaults":
     client = pylibmc.Client(["127.0.0.1:11211"])
 elif sys.argv[1] == "timeout":
-    client = pylibmc.Client(["127.0.0.1:11211"], behaviors={"_poll_timeout": 6000, "retry_timeout": 0})
+    client = pylibmc.Client(["127.0.0.1:11211"], behaviors={"_poll_timeout": 6000, "retry_timeout": -1})
 else:
     # page: begin
     client = pylibmc.Client(

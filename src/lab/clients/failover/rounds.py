@@ -16,6 +16,10 @@ class Round:
         """A client that spins would starve all other processes, so it takes part only if no connection breaks."""
         return not client.spins or (self.front == "proxy" and "replace_proxy" not in self.faults)
 
+    def reconnect_seconds(self, client: Client) -> int:
+        """Returns the delay after the start of a proxy that the manual admits."""
+        return client.reconnect_seconds if "replace_proxy" in self.faults else 0
+
     def admitted(self, client: Client) -> dict[str, set[str]]:
         """Returns the wrong results that the manual admits, for each use."""
         if self.front == "proxy":

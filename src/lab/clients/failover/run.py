@@ -67,7 +67,7 @@ class Trial:
         seconds = time.monotonic() - begin
         self.free.put(process)
         # While the proxy is away, a command may fail, also by a refusal or a miss. But the command must not hang.
-        if begin < self.front.serves_since and seconds < LONGEST_WAIT_SECONDS:
+        if begin < self.front.serves_since + self.setup.reconnect_seconds(self.client) and seconds < LONGEST_WAIT_SECONDS:
             return answer if answer.startswith(("ok", "value")) else "error no proxy"
         has_failed = not answer.startswith(expected)
         with self.lock:
@@ -161,7 +161,10 @@ class Trial:
         return "token" if flaws else "yes"
 
     def page_verdict(self) -> str:
-        return "yes" if all(self.verdict(use) == "yes" for use in self.client.uses) else "**no**"
+        if any(self.verdict(use) != "yes" for use in self.client.uses):
+            return "**no**"
+        seconds = self.setup.reconnect_seconds(self.client)
+        return f"within {seconds} s" if seconds else "yes"
 
     def summary(self) -> str:
         wrong = self.wrong(*USES)
