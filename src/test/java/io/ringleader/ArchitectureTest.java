@@ -177,6 +177,7 @@ class ArchitectureTest {
     /** The classes that all parts of a gateway or of a node share. These classes must use no part. */
     private static final Set<String> SHARED = Set.of(
             "gateway.BatchCodec",
+            "gateway.BatchCut",
             "gateway.BatchRequest",
             "gateway.BatchResult",
             "gateway.Durations",

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>Bytes belong to a <i>lane</i>, usually a partition. A lane gets more of the common part only while it holds
  *       less than is free. Suppose a partition is dead: its commands take at most half, and leave the rest to other
- *       lanes.
+ *       lanes. Holders that will stay for long can {@linkplain Claim#moveAside move aside} to a second lane.
  *   <li>A holder that gets nothing waits. The waiters of a lane are served in the order of their arrival.
  *   <li>The oldest waiter gets the whole reserve, which is large enough for any one request. So each waiter gets its
  *       turn, however much the other holders need. A lane that is stuck never gets the reserve.
@@ -44,6 +44,8 @@ public final class Budget {
     private static final int CHECKS = 20;
     /** A request of at most 1 / SMALL_SHARE of the common part is small. Large requests leave that much free. */
     private static final int SMALL_SHARE = 16;
+    /** Claims {@linkplain Claim#moveAside move aside} only while 1 / MOVING_SHARE of the common part is free. */
+    private static final int MOVING_SHARE = 8;
 
     /**
      * One row in the table of a node's memory.
@@ -87,6 +89,11 @@ public final class Budget {
          * Called again and again once the maximum wait is over or the lane is stuck. The holder may then stop waiting.
          */
         default void onOverdue() {}
+
+        /** Returns the lane to which the request belongs by now. Called whenever the budget serves its waiters. */
+        default int currentLane(int waitingIn) {
+            return waitingIn;
+        }
     }
 
     private static final class Lane {
@@ -284,6 +291,7 @@ public final class Budget {
         Set<Lane> blocked = new HashSet<>();
         List<Claim> granted = new ArrayList<>();
         for (Claim claim : waiters) {
+            claim.updateWantedLane();
             Lane lane = claim.wantedLane;
             if (blocked.contains(lane)) {
                 continue;
@@ -405,6 +413,19 @@ public final class Budget {
             return false;
         }
 
+        /**
+         * Like the other {@code grow}, but passes no waiter of the related lane that {@linkplain Waiter#currentLane belongs} to
+         * the same lane by now.
+         */
+        public boolean grow(long totalBytes, int laneNumber, int relatedLane) {
+            if (isWaiting || lane(relatedLane).waiters == 0) {
+                return grow(totalBytes, laneNumber);
+            }
+            joinQueue(totalBytes, lane(laneNumber));
+            serveSoon();
+            return false;
+        }
+
         private void joinQueue(long totalBytes, Lane toLane) {
             expect(waiter != null, "only a claim with a waiter waits");
             isWaiting = true;
@@ -417,6 +438,28 @@ public final class Budget {
             if (reserveHolder == null) {
                 serveSoon();
             }
+        }
+
+        /** The claim keeps its age, which decides its place in the new lane and its timeout. */
+        private void updateWantedLane() {
+            wantedLane.waiters--;
+            wantedLane = lane(waiter.currentLane(wantedLane.number));
+            wantedLane.waiters++;
+        }
+
+        /**
+         * Counts the claim in the second lane if it is in the first lane, so that the first lane can admit other holders. The
+         * claim stays if the second lane would exceed half of the common part, or if little is free. Otherwise a lane that
+         * empties and fills again and again could take the whole budget.
+         */
+        public void moveAside(int fromLane, int toLane) {
+            long capacityBytes = commonBytes + freeBytes();
+            if (lane.number == fromLane
+                    && lane(toLane).bytes + inLaneBytes <= capacityBytes / 2
+                    && freeBytes() >= capacityBytes / MOVING_SHARE) {
+                moveTo(lane(toLane));
+            }
+            serveSoon();
         }
 
         /** Takes the bytes from the common part, or else from the reserve. Returns false if neither has room. */

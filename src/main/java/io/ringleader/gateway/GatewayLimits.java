@@ -11,9 +11,15 @@ import io.ringleader.loop.Clock;
  * @param sizes the limits for values, batches, connections and buffers
  * @param resultMaxBytes the limit for the results of a batch of writes, unless the batch has only one command
  * @param rememberedMaxBytes the largest results that the gateway leaves in the replicas until its next batch
+ * @param cut where nodes cut the batches of this gateway
  */
 public record GatewayLimits(
-        long commandTimeoutMillis, long electionMaxMillis, Limits sizes, long resultMaxBytes, int rememberedMaxBytes) {
+        long commandTimeoutMillis,
+        long electionMaxMillis,
+        Limits sizes,
+        long resultMaxBytes,
+        int rememberedMaxBytes,
+        BatchCut cut) {
     public static final int REMEMBERED_OF_NODE_MAX_BYTES = 64 << 10;
 
     /** A frame needs at most this many bytes in addition to the results of a batch. */
@@ -29,7 +35,8 @@ public record GatewayLimits(
                 config.timeouts().electionTimeoutMaxMillis(),
                 sizes,
                 Math.min(sizes.frameMaxBytes() - FRAME_OVERHEAD_BYTES, sizes.memoryBytes() / RESULT_SHARE),
-                REMEMBERED_OF_NODE_MAX_BYTES);
+                REMEMBERED_OF_NODE_MAX_BYTES,
+                BatchCut.NEVER);
     }
 
     public long commandTimeoutNanos() {

@@ -4,6 +4,7 @@ import io.ringleader.config.HostPort;
 import io.ringleader.config.Limits;
 import io.ringleader.config.ProxyTicket;
 import io.ringleader.config.RingRecord;
+import io.ringleader.gateway.BatchCut;
 import io.ringleader.gateway.Gateway;
 import io.ringleader.gateway.GatewayLimits;
 import io.ringleader.gateway.link.NodeDescription;
@@ -99,15 +100,15 @@ final class ProxyCore implements NodeQueries {
 
     private static GatewayLimits limits(ProxyOptions options, NodeDescription.Sizes ofNode) {
         // A router counts the values of sets as results, too, so the limit of the node would make batches of sets
-        // small.
-        // A higher limit is safe, because nodes cut a batch whose real results may be too large.
+        // small. A higher limit is safe, because nodes cut a batch whose real results may be too large.
         long resultMaxBytes = Math.max(ofNode.resultMaxBytes(), Math.min(ofNode.itemMaxBytes(), BATCH_BYTES));
         return new GatewayLimits(
                 ofNode.commandTimeoutMillis(),
                 ofNode.electionMaxMillis(),
                 options.limits(ofNode.itemMaxBytes()).with(Limits.Size.BATCH, ofNode.batchMaxBytes()),
                 resultMaxBytes,
-                REMEMBERED_MAX_BYTES);
+                REMEMBERED_MAX_BYTES,
+                new BatchCut(ofNode.resultMaxBytes(), ofNode.itemMaxBytes()));
     }
 
     ClientSession newSession() {

@@ -80,6 +80,24 @@ class BudgetTest {
         assertThat(ask(RESERVE_BYTES, 2).claim.bytes()).isEqualTo(RESERVE_BYTES);
     }
 
+    /** Lets holders enter the lane and move aside, until the lane admits no more. */
+    private void fillLaneAndSideLane(int lane) {
+        IntStream.range(0, 200).forEach(i -> ask(10, lane).claim.moveAside(lane, 100 + lane));
+    }
+
+    @Test
+    void aLaneAndItsSideLaneLeaveAQuarterToOtherLanes() {
+        fillLaneAndSideLane(0);
+        assertThat(budget.freeBytes()).isBetween(COMMON_BYTES / 4, COMMON_BYTES / 3);
+    }
+
+    @Test
+    void twoSideLanesLeaveRoomToOtherLanes() {
+        fillLaneAndSideLane(0);
+        fillLaneAndSideLane(1);
+        assertThat(ask(40, 2).claim.bytes()).isEqualTo(40);
+    }
+
     @Test
     void theOldestWaiterGetsTheReserve() {
         ask(1_000, 0);

@@ -92,6 +92,7 @@ final class DeferredCommands {
             hasChanged |= clients.addAll(taken);
         }
         waiting.addAll(batch.isDeferred ? 0 : waiting.size(), commands);
+        commands.forEach(each -> each.client().onSteppedAside(queue.partition));
     }
 
     /** Called when the partition has stopped at the first unanswered command of the batch. */
@@ -101,6 +102,17 @@ final class DeferredCommands {
         clients.add(rest.handler());
         queue.clearChannel(rest.channel);
         hasChanged = true;
+    }
+
+    /**
+     * Called when a node has cut the batch, so the next key is probably free. Its client steps aside only if the client has just
+     * had a turn. Otherwise all clients would wait for each value of a long {@code gat}.
+     */
+    void onCut(Batch rest) {
+        if (rest.handler() == rest.lastServed) {
+            hasChanged |= clients.add(rest.handler());
+        }
+        queue.clearChannel(rest.channel); // a node with a higher limit may have stopped at a lock
     }
 
     /** Puts the clients that use this key behind all other clients. */

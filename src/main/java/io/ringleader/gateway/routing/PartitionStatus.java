@@ -92,6 +92,12 @@ public final class PartitionStatus {
         return false;
     }
 
+    /** Returns whether a command for this key would step aside, because the partition has recently stopped at the key. */
+    public boolean wouldStepAside(int partition, boolean write, long keyHash) {
+        ContendedKeys keys = queues.of(partition, write).deferred.keys;
+        return !keys.isEmpty() && keys.contains(keyHash);
+    }
+
     boolean isReading(int partition) {
         return !queues.of(partition, false).inFlight.isEmpty();
     }

@@ -44,6 +44,9 @@ public interface ResultHandler {
      */
     default void onStopped(boolean write, long slot) {}
 
+    /** Called when commands of this handler have stepped aside, usually for a lock. The handler must not call the router. */
+    default void onSteppedAside(int partition) {}
+
     /**
      * Returns whether the router must neither send nor repeat this write, because an earlier write has failed or the
      * client has gone. The handler still gets a result or a failure.

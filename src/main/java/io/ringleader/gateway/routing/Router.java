@@ -304,11 +304,12 @@ public final class Router {
 
     /**
      * Called when the store has left commands without an effect, so they get a new number. The result does not say why the
-     * store has stopped. If the results of reads are large, their size is the likely cause. Otherwise the first remaining
-     * command probably waits for a lock or for evictions, so its client steps aside.
+     * store has stopped. If the results are large or could have been, their size is the likely cause. Otherwise the first
+     * remaining command probably waits for a lock or for evictions, so its client steps aside.
      */
     private void sendRest(Batch batch, ResultDispatcher.Dispatched dispatched, int resultBytes) {
         PartitionQueue queue = batch.queue;
+        boolean wasCut = queue.write && settings.cut().cutsAfter(dispatched.count(), batch.commands());
         batch.dropAnswered(dispatched.count());
         boolean isFull = !queue.write && !batch.isDeferred && resultBytes >= settings.joiningMaxBytes();
         if (isFull || queue.ofTransactions) {
@@ -319,6 +320,8 @@ public final class Router {
             boolean wasSentEmpty = batch.isUsual() && batch.hasGivenUpWrite(); // see Batch.request
             if (batch.commandCount() > 0 && dispatched.endsWithOldLock()) {
                 queue.clearChannel(batch.channel); // the next key may be locked, too
+            } else if (batch.commandCount() > 0 && wasCut) {
+                queue.deferred.onCut(batch);
             } else if (batch.commandCount() > 0 && !wasSentEmpty) {
                 batch.reportStop();
                 queue.deferred.onStopped(batch, dispatched.count(), clock.monotonicNanos());

@@ -1,5 +1,6 @@
 package io.ringleader.gateway.routing;
 
+import io.ringleader.gateway.BatchCut;
 import io.ringleader.gateway.GatewayLimits;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.command.ChannelIds;
@@ -11,6 +12,7 @@ import io.ringleader.store.command.ChannelIds;
  *     they may take only a small part of the memory
  * @param keptBytes how many bytes of arrays the queues of all partitions keep for their next batches
  * @param rememberedMaxBytes replicas remember larger results only for a moment, see {@link PartitionQueue#freeLargeResults}
+ * @param cut where nodes cut the batches of this router
  */
 public record RouterSettings(
         long commandTimeoutNanos,
@@ -18,7 +20,8 @@ public record RouterSettings(
         int batchMaxBytes,
         long resultMaxBytes,
         int keptBytes,
-        int rememberedMaxBytes) {
+        int rememberedMaxBytes,
+        BatchCut cut) {
     /** With the default timeouts, a proxy waits at most 200 ms for a follower. */
     private static final int ZONE_ATTEMPT_SHARE = 5;
 
@@ -33,7 +36,8 @@ public record RouterSettings(
                 batchMaxBytes,
                 resultMaxBytes,
                 keptBytes,
-                GatewayLimits.REMEMBERED_OF_NODE_MAX_BYTES);
+                GatewayLimits.REMEMBERED_OF_NODE_MAX_BYTES,
+                BatchCut.NEVER);
     }
 
     int rememberedBytes() {
@@ -75,6 +79,7 @@ public record RouterSettings(
                 (int) limits.sizes().batchMaxBytes(),
                 limits.resultMaxBytes(),
                 2 * limits.sizes().budgets().keptBytes(),
-                limits.rememberedMaxBytes());
+                limits.rememberedMaxBytes(),
+                limits.cut());
     }
 }

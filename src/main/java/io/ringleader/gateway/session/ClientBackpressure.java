@@ -47,8 +47,11 @@ final class ClientBackpressure implements Budget.Waiter {
     private int commands;
     /** The most that the request can count in the budget. */
     private long bytes;
-    /** The lane of the budget in which {@link RequestType#COMMANDS} wait. */
-    private int lane;
+    /** See {@link #admitCommands}. */
+    private int partition;
+
+    private long keyHash;
+    private boolean isWrite;
     /** Whether the request has waited too long for memory. */
     private boolean isRefusing;
 
@@ -70,10 +73,15 @@ final class ClientBackpressure implements Budget.Waiter {
 
     // ---- admission
 
-    /** @param toLane the partition of a single key; otherwise {@link ClientMemory#severalPartitions} */
-    boolean admitCommands(int count, int valueBytes, int toLane) {
-        lane = toLane;
-        return admit(RequestType.COMMANDS, count, valueBytes);
+    /**
+     * @param toPartition the partition of a single key; otherwise {@link ClientMemory#severalPartitions}
+     * @param ofKey the hash of that single key
+     */
+    boolean admitCommands(Request first, int count, int toPartition, long ofKey) {
+        partition = toPartition;
+        keyHash = ofKey;
+        isWrite = first.isWrite();
+        return admit(RequestType.COMMANDS, count, first.valueLength());
     }
 
     boolean admitLocal() {
@@ -139,7 +147,23 @@ final class ClientBackpressure implements Budget.Waiter {
         }
         claim.shrink(0);
         // One request without a key needs no claim, so an operator can log in and send stats while the budget is full.
-        return answers.claimForReplies() && (type == RequestType.LOCAL || claim.grow(bytes, lane));
+        return answers.claimForReplies() && (type == RequestType.LOCAL || claimInLane());
+    }
+
+    /**
+     * Writes of one key get memory in their order, even if the key changes its lane. Suppose a client gives up a waiting set, and
+     * sets the key again through a new connection: the old set must not come last.
+     */
+    private boolean claimInLane() {
+        int lane = lane();
+        return claim.grow(bytes, lane, lane == partition ? services.memory().sideLane(partition) : partition);
+    }
+
+    private int lane() {
+        ClientMemory memory = services.memory();
+        boolean wouldStepAside = partition != memory.severalPartitions
+                && services.router().status.wouldStepAside(partition, isWrite, keyHash);
+        return wouldStepAside ? memory.sideLane(partition) : partition;
     }
 
     boolean hasClaimed() {
@@ -180,6 +204,15 @@ final class ClientBackpressure implements Budget.Waiter {
             client.socket().setReading(false); // only a change makes the connection present its input again
             client.socket().setReading(true);
         }
+    }
+
+    void onSteppedAside(int inPartition) {
+        claim.moveAside(inPartition, services.memory().sideLane(inPartition));
+    }
+
+    @Override
+    public int currentLane(int waitingIn) {
+        return lane();
     }
 
     @Override

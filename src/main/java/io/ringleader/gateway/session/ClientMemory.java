@@ -11,7 +11,7 @@ import io.ringleader.store.command.ResultReader;
 
 /**
  * The memory that all sessions of a node share. The lanes of its budgets are the partitions, and one more lane is for
- * the commands of several partitions.
+ * the commands of several partitions. In {@link #commands}, each partition also has a {@linkplain #sideLane side lane}.
  *
  * <p>A session waits for a budget only for its first command. It reads further commands, and keeps their results, only
  * while there is spare room. So a session that waits holds nothing that it could give up.
@@ -30,8 +30,14 @@ public final class ClientMemory {
     public ClientMemory(Budget.Size commands, Budget.Size answers, Loop loop, long maxWaitNanos, Router router) {
         severalPartitions = router.partitions();
         this.commands = new Budget(commands, loop, maxWaitNanos)
-                .withStuckLanes(lane -> lane != severalPartitions && router.status.isStuck(lane));
+                .withStuckLanes(
+                        lane -> lane != severalPartitions && router.status.isStuck(lane % (severalPartitions + 1)));
         this.answers = new Budget(answers, loop, maxWaitNanos).withStuckLanes(router.status::isStuck);
+    }
+
+    /** Returns the lane for commands that wait for locks. In the partition's own lane, they would keep other clients out. */
+    int sideLane(int partition) {
+        return severalPartitions + 1 + partition;
     }
 
     void giveParser(TextProtocol parser) {

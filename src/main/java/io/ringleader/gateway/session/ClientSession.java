@@ -51,7 +51,7 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
         backpressure = new ClientBackpressure(parts, refusals, login, departure);
         slowClient = new SlowClient(parts, this, backpressure, transaction, solo);
         intake = new Intake(parts, this, queries, backpressure, login, solo, departure);
-        steps = new Steps(parts, transaction, refusals, solo);
+        steps = new Steps(parts, transaction, refusals, solo, backpressure);
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.ringleader.store.AccessHints;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.Encodable;
-import io.ringleader.store.command.Part;
 import java.util.function.LongConsumer;
 
 /**
@@ -124,11 +123,11 @@ final class Command implements Encodable {
      * @param firstKey the number of the command for the first key in the client's line
      * @param ofKeys null unless the command is a part of a get of several keys
      */
-    void route(Request request, int toPartition, long firstKey, MultiKeyGet ofKeys) {
+    void route(Request request, int toPartition, long hash, long firstKey, MultiKeyGet ofKeys) {
         kind = request.kind();
         group = groupOf(request, firstKey);
         partition = toPartition;
-        keyHash = Part.hashOf(request.keyBuffer(), request.keyOffset(), request.keyLength());
+        keyHash = hash;
         showsAccesses = request.showsAccesses();
         get = ofKeys;
     }

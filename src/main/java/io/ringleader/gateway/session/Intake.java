@@ -9,6 +9,7 @@ import io.ringleader.memcached.Request;
 import io.ringleader.memcached.RequestHandler;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.memcached.VersionWriter;
+import io.ringleader.store.command.Part;
 import java.util.Optional;
 
 /**
@@ -30,6 +31,8 @@ final class Intake implements RequestHandler {
     // The request that begin() has announced
     /** The partition of a single key; otherwise {@link ClientMemory#severalPartitions}. */
     private int partition;
+    /** The hash of a single key; otherwise 0. */
+    private long keyHash;
     /** The number that the first command of the request gets. */
     private long firstNumber;
     /** Null unless the request is a get of several keys. */
@@ -62,9 +65,10 @@ final class Intake implements RequestHandler {
         services.admission().wantsData(session, client.lastInputNanos());
         boolean hasOneKey = commands == 1 && !first.isForAllKeys() && !first.isForCluster();
         partition = hasOneKey ? partitionOf(first) : services.memory().severalPartitions;
+        keyHash = hasOneKey ? hashOf(first) : 0;
         firstNumber = queue.tail();
         multiKeyGet = commands > 1 && !first.isWrite() ? new MultiKeyGet(firstNumber, commands) : null;
-        return backpressure.admitCommands(commands, first.valueLength(), partition);
+        return backpressure.admitCommands(first, commands, partition, keyHash);
     }
 
     @Override
@@ -73,7 +77,7 @@ final class Intake implements RequestHandler {
         if (backpressure.isRefusing()) {
             backpressure.refuse(request, queue.tail() == firstNumber);
         } else if (partition != services.memory().severalPartitions) {
-            addPlain(request, partition);
+            addPlain(request, partition, keyHash);
         } else if (request.isForAllKeys()) {
             addFlush(request);
         } else if (request.isRingOrder()) {
@@ -81,18 +85,22 @@ final class Intake implements RequestHandler {
         } else if (request.isTransaction()) {
             queue.add(Command.Type.TRANSACTION, request);
         } else {
-            addPlain(request, partitionOf(request));
+            addPlain(request, partitionOf(request), hashOf(request));
         }
     }
 
-    private void addPlain(Request request, int toPartition) {
+    private void addPlain(Request request, int toPartition, long ofKey) {
         expect(!isAudited() || backpressure.hasClaimed(), "a command is read only after its memory was claimed");
         Command added = queue.add(Command.Type.PLAIN, request);
         added.replyWith(node.isPresent() ? node.get().watched(request, client.number) : request.reply());
-        added.route(request, toPartition, firstNumber, multiKeyGet);
+        added.route(request, toPartition, ofKey, firstNumber, multiKeyGet);
         if (added.isWrite() && request.isRetrieval()) {
             added.expect(request.keyLength() + services.limits().itemMaxBytes() + Command.OVERHEAD_BYTES);
         }
+    }
+
+    private static long hashOf(Request request) {
+        return Part.hashOf(request.keyBuffer(), request.keyOffset(), request.keyLength());
     }
 
     private int partitionOf(Request request) {

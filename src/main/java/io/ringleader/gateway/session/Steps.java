@@ -25,7 +25,8 @@ final class Steps implements ResultHandler {
     private final CurrentStep step;
     private final Runnable wakeSession;
 
-    // Memory for the results
+    // Memory for the commands and their results
+    private final ClientBackpressure backpressure;
     private final StepRoom room;
     private final Answers answers;
 
@@ -42,7 +43,13 @@ final class Steps implements ResultHandler {
     private final OneShotTransactions oneShots;
     private final SoloCommands solo;
 
-    Steps(SessionParts parts, OpenTransaction transaction, Refusals refusals, SoloCommands solo) {
+    Steps(
+            SessionParts parts,
+            OpenTransaction transaction,
+            Refusals refusals,
+            SoloCommands solo,
+            ClientBackpressure backpressure) {
+        this.backpressure = backpressure;
         this.transaction = transaction;
         this.refusals = refusals;
         this.solo = solo;
@@ -164,6 +171,11 @@ final class Steps implements ResultHandler {
         if (write && command.valueLimit == ValueLimit.NONE) {
             queue.forgetBytes(command); // only the router may repeat this write
         }
+    }
+
+    @Override
+    public void onSteppedAside(int partition) {
+        backpressure.onSteppedAside(partition);
     }
 
     /** The router need not keep the order between the writes of different connections. */

@@ -1,6 +1,7 @@
 package io.ringleader.node.link;
 
 import io.ringleader.config.ProxyTicket;
+import io.ringleader.gateway.BatchCut;
 import io.ringleader.gateway.BatchRequest;
 import io.ringleader.gateway.link.NodeDescription;
 import io.ringleader.gateway.routing.Router;
@@ -14,7 +15,6 @@ import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.MalformedBytesException;
 import io.ringleader.store.command.Op;
-import io.ringleader.store.command.Options;
 import io.ringleader.store.command.Part;
 import io.ringleader.store.command.PartReader;
 import io.ringleader.store.command.TransactionCommands;
@@ -44,9 +44,6 @@ final class BatchCheck {
 
     private static final int PREFIXES_MAX = 64;
 
-    /** The largest result, apart from its key and value. */
-    static final int RESULT_BYTES = 40;
-
     /**
      * A batch that may go to a replica.
      *
@@ -56,10 +53,12 @@ final class BatchCheck {
 
     private final Router router;
     private final NodeDescription.Sizes sizes;
+    private final BatchCut cut;
 
     BatchCheck(Router router, NodeDescription.Sizes sizes) {
         this.router = router;
         this.sizes = sizes;
+        cut = new BatchCut(sizes.resultMaxBytes(), sizes.itemMaxBytes());
     }
 
     /**
@@ -95,7 +94,7 @@ final class BatchCheck {
         CommandReader command = new CommandReader().reset(request.bytes(), end, request.bytes().length - end);
         long resultBytes = 0;
         for (int count = 0; command.next(); count++) {
-            long moreBytes = RESULT_BYTES + checkWrite(command, request.partition(), ticket);
+            long moreBytes = BatchCut.RESULT_BYTES + checkWrite(command, request.partition(), ticket);
             if (count > 0 && resultBytes + moreBytes > sizes.resultMaxBytes()) {
                 return new Checked(request.cutAfter(count, end), resultBytes);
             }
@@ -129,15 +128,7 @@ final class BatchCheck {
         checkExptime(command.exptime());
         checkExptime(command.vivifyExptime());
         checkExptime(command.recacheExptime());
-        return command.keyLength()
-                + (returnsValue(command) ? Math.min(command.valueLimit(), sizes.itemMaxBytes()) : 0L);
-    }
-
-    /** Arithmetic may have the option VALUE, too, but returns only a number. */
-    static boolean returnsValue(CommandReader command) {
-        return command.op() == Op.GET
-                || command.op() == Op.GAT
-                || (command.op() == Op.FETCH && command.has(Options.VALUE));
+        return cut.returnedBytes(command);
     }
 
     private static void checkCacheFlush(CommandReader command) {
@@ -185,7 +176,7 @@ final class BatchCheck {
         long resultBytes = 0;
         for (int count = 1; command.next(); count++) {
             demand(count <= COMMANDS_MAX, "number of commands");
-            resultBytes += RESULT_BYTES + checkPlain(command, partition);
+            resultBytes += BatchCut.RESULT_BYTES + checkPlain(command, partition);
         }
         return Math.min(resultBytes, RunExecutor.RESULTS_MAX_BYTES);
     }

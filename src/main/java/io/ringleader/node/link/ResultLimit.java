@@ -1,5 +1,6 @@
 package io.ringleader.node.link;
 
+import io.ringleader.gateway.BatchCut;
 import io.ringleader.gateway.BatchRequest;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
@@ -52,8 +53,8 @@ final class ResultLimit {
         int end = CommandBatch.HEADER_BYTES;
         CommandReader command = new CommandReader().reset(write.bytes(), end, write.bytes().length - end);
         for (int count = 0; command.next(); count++) {
-            long valueBytes = BatchCheck.returnsValue(command) ? command.valueLimit() : 0;
-            roomBytes -= BatchCheck.RESULT_BYTES + command.keyLength() + valueBytes;
+            long valueBytes = BatchCut.returnsValue(command) ? command.valueLimit() : 0;
+            roomBytes -= BatchCut.RESULT_BYTES + command.keyLength() + valueBytes;
             boolean hasRoom = roomBytes >= 0 || (count == 0 && measuredSmallBytes <= limitBytes);
             if (valueBytes > SMALL_VALUE_BYTES || !hasRoom) {
                 return write.cutAfter(count, end);

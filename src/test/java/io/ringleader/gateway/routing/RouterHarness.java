@@ -1,5 +1,6 @@
 package io.ringleader.gateway.routing;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.ClientSide;
@@ -7,6 +8,7 @@ import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.node.SessionHarness;
 import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.Part;
 import io.ringleader.store.command.Result;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -44,6 +46,10 @@ abstract class RouterHarness extends SessionHarness {
         Client watcher = side.client().says("get " + side.key(0, 99) + "\r\n");
         answerAttempts(ClientSide.COMMAND_TIMEOUT_MILLIS / 2 + 100, asked -> side.answer(asked, Result.LOCKED));
         assertThat(watcher.heard()).contains("a transaction that cannot end holds the key");
+    }
+
+    static boolean seemsLocked(ClientSide side, String name) {
+        return side.router.status.wouldStepAside(0, true, Part.hashOf(name.getBytes(US_ASCII), 0, name.length()));
     }
 
     static long sequence(Asked asked) {

@@ -60,6 +60,60 @@ class RouterLocksTest extends RouterHarness {
         stop(second);
     }
 
+    /** Together, these sets exceed the budget for commands. */
+    private void manyClientsSetTheKey() {
+        for (int i = 0; i < 100; i++) {
+            side.client().says("set " + key + " 0 0 5000\r\n" + "v".repeat(5_000) + "\r\n");
+        }
+    }
+
+    @Test
+    void commandsForALockedKeyLeaveMemoryToOtherClients() {
+        waitingSet();
+        manyClientsSetTheKey();
+        anotherClientDeletes(side.key(0, 1));
+        assertThat(side.asked).anyMatch(each -> each.op() == Op.DELETE);
+    }
+
+    @Test
+    void aCommandThatWaitsForMemoryPassesAsSoonAsTheLockIsFound() {
+        Asked first = sendSet();
+        manyClientsSetTheKey();
+        anotherClientDeletes(side.key(0, 1));
+        assertThat(side.asked).isEmpty();
+        stop(first);
+        assertThat(side.asked).anyMatch(each -> each.op() == Op.DELETE);
+    }
+
+    @Test
+    void allCommandsForALockedKeyGetMemoryAfterTheLock() {
+        Asked second = waitingSet();
+        manyClientsSetTheKey();
+        Client last = side.client().says("add " + key + " 0 0 1\r\n1\r\n");
+        side.answer(second, Result.NOT_STORED);
+        answerAttempts(10, asked -> side.answer(asked, Result.NOT_STORED));
+        assertThat(last.heard()).isEqualTo("NOT_STORED\r\n");
+    }
+
+    @Test
+    void aWriteDoesNotPassAWriteOfItsKeyThatWaitsInTheSideLane() {
+        String other = side.key(0, 1);
+        anotherClientDeletes(other);
+        stop(side.next());
+        side.answer(side.next(), Result.DELETED);
+        stopForLong(sendSet());
+        manyClientsSetTheKey();
+        side.client().says("touch " + other + " 0\r\n");
+        while (seemsLocked(side, other)) {
+            side.world.runMillis(1);
+            Asked ofStuckKey = side.next();
+            stop(ofStuckKey);
+        }
+        anotherClientDeletes(other);
+        assertThat(side.asked.stream().map(Asked::op).filter(op -> op != Op.SET))
+                .startsWith(Op.TOUCH);
+    }
+
     @Test
     void aFurtherStuckKeyGetsItsTurn() {
         stickKeys(6);
