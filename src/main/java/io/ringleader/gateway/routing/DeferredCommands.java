@@ -153,8 +153,8 @@ final class DeferredCommands {
 
     // ---- commands are sent again
 
-    /** Removes and returns the next deferred batch; null if no command may be sent now. A channel must be free. */
-    Batch takeNext(Clock clock, RouterSettings settings) {
+    /** Removes and returns the next {@link Retry}; null if there is none. No other batch may take its channel before. */
+    Batch takeRetry(Clock clock, RouterSettings settings) {
         while (!retries.isEmpty()) {
             Retry retry = retries.remove(0);
             Batch batch = retry(retry.key, clock.monotonicNanos(), settings);
@@ -165,6 +165,11 @@ final class DeferredCommands {
                 letOthersPass(retry.key);
             }
         }
+        return null;
+    }
+
+    /** Removes and returns another deferred batch; null if no command may be sent now. A channel must be free. */
+    Batch takeNext(Clock clock, RouterSettings settings) {
         if (!hasChanged || waiting.isEmpty() || freeBatches() == 0) {
             return null;
         }

@@ -168,9 +168,17 @@ final class PartitionQueue {
             sequence += DuplicateTable.FENCE;
             needsFence = false;
         }
-        Batch next = deferred.takeNext(clock, settings);
+        long joiningMaxBytes = hasChannels ? settings.joiningMaxBytes() : 0;
+        Batch next = deferred.takeRetry(clock, settings);
+        if (next == null && !sealed.isEmpty() && sealed.peek().isRest) {
+            // A node reports a further locked key at once, but only to the first batch that meets the key.
+            next = takeUsual(joiningMaxBytes);
+        }
         if (next == null) {
-            next = takeUsual(hasChannels ? settings.joiningMaxBytes() : 0);
+            next = deferred.takeNext(clock, settings);
+        }
+        if (next == null) {
+            next = takeUsual(joiningMaxBytes);
         }
         return next == null && channelsToClear != 0 ? takeEmpty(clock, settings) : next;
     }

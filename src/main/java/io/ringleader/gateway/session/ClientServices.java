@@ -84,7 +84,9 @@ public record ClientServices(
                         loop,
                         limits.commandTimeoutNanos(),
                         router),
-                new ValueLimit(() -> allKnow.test(Feature.VALUE_LIMITS)),
+                new ValueLimit(
+                        () -> allKnow.test(Feature.VALUE_LIMITS),
+                        Math.min(limits.resultMaxBytes(), limits.cut().resultMaxBytes())),
                 new FlushScope(settings, () -> allKnow.test(Feature.CACHE_FLUSHES), limits.commandTimeoutNanos()),
                 new StopDetector(loop, clock, limits.commandTimeoutNanos()),
                 credentials,

@@ -16,21 +16,26 @@ public final class ValueLimit {
 
     private static final int LEAST_BYTES = 2 << 10;
 
+    /** A database of a few MiB has small batches. There, the least limit is this share of a batch, so gats can share batches. */
+    private static final int BATCH_SHARE = 32;
+
     /** With each result, the limit falls by this share of itself. */
     private static final int DECAY = 16;
 
     private final BooleanSupplier isUnderstood;
+    private final int leastBytes;
     private int recentBytes;
 
-    public ValueLimit(BooleanSupplier isUnderstood) {
+    /** @param resultMaxBytes the limit for the results of a batch */
+    public ValueLimit(BooleanSupplier isUnderstood, long resultMaxBytes) {
+        int usualBytes = Marks.size("bytes of the least limit of a gat", 1, LEAST_BYTES);
+        leastBytes = (int) Math.max(1, Math.min(usualBytes, resultMaxBytes / BATCH_SHARE));
         this.isUnderstood = isUnderstood;
     }
 
     /** Returns {@link #NONE} while some node runs an older release. */
     int bytes() {
-        return isUnderstood.getAsBoolean()
-                ? Math.max(Marks.size("bytes of the least limit of a gat", 1, LEAST_BYTES), recentBytes)
-                : NONE;
+        return isUnderstood.getAsBoolean() ? Math.max(leastBytes, recentBytes) : NONE;
     }
 
     void onResult(int resultBytes) {

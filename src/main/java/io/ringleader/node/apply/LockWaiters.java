@@ -8,9 +8,11 @@ import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.PartitionStore;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
 
@@ -20,9 +22,13 @@ import java.util.function.IntFunction;
  * locked. The result shows the router that this node is alive, and the router can refuse the command if it has waited
  * for too long. Only the store loop uses this class.
  *
- * <p>A batch may also have commands of other clients, until its router knows which keys are locked. So while a partition
- * has long locks, a router learns of each further key at once. Suppose a frozen proxy has locked 20 keys of a batch:
- * otherwise the last command would wait 20 times.
+ * <p>Until a router knows which keys are locked, other clients wait in the delayed batch or behind it. Suppose a frozen proxy has
+ * locked 20 keys: these clients must not wait 20 times. So a router learns of a key at once in two cases:
+ *
+ * <ul>
+ *   <li>A write stops at the key for the first time. The router must repeat this write anyway.
+ *   <li>A read stops at the key while the partition has long locks. Otherwise the read waits here, which saves a round trip.
+ * </ul>
  */
 final class LockWaiters {
     /**
@@ -30,6 +36,9 @@ final class LockWaiters {
      * a batch.
      */
     static final long HELD_NANOS = 50_000_000L;
+
+    /** A router remembers for longer than this where its writes have stopped. */
+    private static final long KNOWN_NANOS = 500_000_000L;
 
     /** A stop takes about 100 bytes. */
     private static final int REPORTED_MAX = 1_024;
@@ -43,7 +52,9 @@ final class LockWaiters {
     private final Clock clock;
     private final IntFunction<PartitionStore> stores;
     private List<Waiter> waiters = new ArrayList<>();
-    /** The stops that their routers have learned of, and whose keys are still locked. */
+    /** When writes have last stopped at each key. */
+    private final Map<Stop, Long> stoppedWrites = new HashMap<>();
+    /** The stops at long locks that their routers have learned of, and whose keys are still locked. */
     private final Set<Stop> reported = new HashSet<>();
 
     private boolean ticking;
@@ -59,16 +70,17 @@ final class LockWaiters {
      * Runs {@code then} when no transaction locks the key of the waiting command any more. After {@link #HELD_NANOS},
      * runs it even if the key is still locked.
      *
+     * @param router the gateway that has made the batch. For relayed reads, only the relay is known
      * @param keyHash the hash of that key
      */
-    void add(BatchRequest request, long keyHash, Runnable then) {
+    void add(BatchRequest request, int router, long keyHash, Runnable then) {
         Marks.reached("a command waits for the lock of a transaction");
-        Stop stop = new Stop(request.from(), request.write(), request.partition(), keyHash);
-        if (request.commandCount() > 1 && hasLongLock(stop.partition) && report(stop)) {
+        Stop stop = new Stop(router, request.write(), request.partition(), keyHash);
+        if (stop.write ? reportWrite(stop) : hasLongLock(stop.partition) && report(stop)) {
             loop.execute(then);
-            return;
+        } else {
+            waiters.add(new Waiter(stop, clock.monotonicNanos() + HELD_NANOS, then));
         }
-        waiters.add(new Waiter(stop, clock.monotonicNanos() + HELD_NANOS, then));
         if (!ticking) {
             ticking = true;
             loop.schedule(HELD_NANOS, this::tick);
@@ -82,6 +94,11 @@ final class LockWaiters {
     /** Notes that the router learns of this stop. Returns false if the router knows the stop, or if there is no room. */
     private boolean report(Stop stop) {
         return reported.size() < REPORTED_MAX && reported.add(stop);
+    }
+
+    /** Like {@link #report}, but a hot key stays known between its locks. Otherwise each lock would cost another log entry. */
+    private boolean reportWrite(Stop stop) {
+        return stoppedWrites.size() < REPORTED_MAX && stoppedWrites.put(stop, clock.monotonicNanos()) == null;
     }
 
     private boolean isLocked(Stop stop) {
@@ -101,9 +118,11 @@ final class LockWaiters {
     }
 
     private void tick() {
-        release(clock.monotonicNanos());
+        long nowNanos = clock.monotonicNanos();
+        release(nowNanos);
+        stoppedWrites.values().removeIf(stoppedNanos -> nowNanos - stoppedNanos > KNOWN_NANOS);
         reported.removeIf(stop -> !isLocked(stop));
-        ticking = !waiters.isEmpty() || !reported.isEmpty();
+        ticking = !waiters.isEmpty() || !reported.isEmpty() || !stoppedWrites.isEmpty();
         if (ticking) {
             loop.schedule(HELD_NANOS / 5, this::tick);
         }

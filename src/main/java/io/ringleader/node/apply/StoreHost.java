@@ -26,6 +26,7 @@ import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.StoredRing;
 import io.ringleader.store.Unsettled;
 import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.TransactionId;
 import java.util.ArrayList;
@@ -444,7 +445,8 @@ public final class StoreHost {
             }
             Runnable answer = () -> sends.forEach(Runnable::run);
             if (applied.lockedKey().isPresent() && applied.answered() == 0) {
-                waiters.add(proposal.writes.get(0), applied.lockedKey().getAsLong(), answer);
+                int router = ChannelIds.nodeOf(channelId);
+                waiters.add(proposal.writes.get(0), router, applied.lockedKey().getAsLong(), answer);
             } else {
                 cache.answer(partition, channelId, applied.lackingBytes(), answer);
             }

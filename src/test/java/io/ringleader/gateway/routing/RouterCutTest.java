@@ -1,6 +1,5 @@
 package io.ringleader.gateway.routing;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.gateway.BatchCut;

@@ -105,13 +105,27 @@ class RouterLocksTest extends RouterHarness {
         manyClientsSetTheKey();
         side.client().says("touch " + other + " 0\r\n");
         while (seemsLocked(side, other)) {
+            stop(side.next());
             side.world.runMillis(1);
-            Asked ofStuckKey = side.next();
-            stop(ofStuckKey);
         }
         anotherClientDeletes(other);
         assertThat(side.asked.stream().map(Asked::op).filter(op -> op != Op.SET))
                 .startsWith(Op.TOUCH);
+    }
+
+    /** A node delays its answer to all but the first batch that meets the next locked key. */
+    @Test
+    void afterAStopOtherClientsAreSentBeforeTheClientsThatHaveSteppedAside() {
+        side.router.useChannels(() -> false);
+        anotherClientDeletes(side.key(0, 1));
+        Asked earlier = side.next();
+        set(key);
+        side.client().says("touch " + side.key(0, 2) + " 0\r\ntouch " + key + " 0\r\n");
+        anotherClientDeletes(side.key(0, 3));
+        side.answer(earlier, Result.DELETED);
+        side.router.useChannels(() -> true);
+        stop(side.next());
+        assertThat(side.asked).extracting(Asked::op).containsExactly(Op.SET, Op.DELETE, Op.TOUCH);
     }
 
     @Test

@@ -1,0 +1,18 @@
+package io.ringleader.gateway.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** Tests the limit of a gat while the gateway has seen no value. */
+class LeastValueLimitTest {
+    @Test
+    void manyGatsFitIntoASmallBatch() {
+        assertThat(16 * new ValueLimit(() -> true, 2_048).bytes()).isBetween(16, 2_048);
+    }
+
+    @Test
+    void aLargeBatchDoesNotRaiseTheLimit() {
+        assertThat(new ValueLimit(() -> true, 1 << 20).bytes()).isEqualTo(2_048);
+    }
+}
