@@ -151,7 +151,7 @@ final class ClientBackpressure implements Budget.Waiter {
     }
 
     /**
-     * Writes of one key get memory in their order, even if the key changes its lane. Suppose a client gives up a waiting set, and
+     * Waiting writes of one key get memory in their order, even if the key changes its lane. Suppose a client gives up a waiting set, and
      * sets the key again through a new connection: the old set must not come last.
      */
     private boolean claimInLane() {

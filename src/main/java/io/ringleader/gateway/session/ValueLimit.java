@@ -16,7 +16,7 @@ public final class ValueLimit {
 
     private static final int LEAST_BYTES = 2 << 10;
 
-    /** A database of a few MiB has small batches. There, the least limit is this share of a batch, so gats can share batches. */
+    /** In a database of up to 512 KiB, no two such gats would fit into a batch. There, the least limit is this share of a batch. */
     private static final int BATCH_SHARE = 32;
 
     /** With each result, the limit falls by this share of itself. */
@@ -29,7 +29,7 @@ public final class ValueLimit {
     /** @param resultMaxBytes the limit for the results of a batch */
     public ValueLimit(BooleanSupplier isUnderstood, long resultMaxBytes) {
         int usualBytes = Marks.size("bytes of the least limit of a gat", 1, LEAST_BYTES);
-        leastBytes = (int) Math.max(1, Math.min(usualBytes, resultMaxBytes / BATCH_SHARE));
+        leastBytes = resultMaxBytes > 2 * usualBytes ? usualBytes : (int) Math.max(1, resultMaxBytes / BATCH_SHARE);
         this.isUnderstood = isUnderstood;
     }
 

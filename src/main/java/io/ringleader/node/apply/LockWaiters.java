@@ -6,7 +6,11 @@ import io.ringleader.gateway.BatchRequest;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
+import io.ringleader.raft.Entry;
 import io.ringleader.store.PartitionStore;
+import io.ringleader.store.command.ChannelIds;
+import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.CommandReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,7 +31,8 @@ import java.util.function.IntFunction;
  *
  * <ul>
  *   <li>A write stops at the key for the first time. The router must repeat this write anyway.
- *   <li>A read stops at the key while the partition has long locks. Otherwise the read waits here, which saves a round trip.
+ *   <li>A read, or a batch of several writes, stops at the key while the partition has long locks. At a short lock, a read waits
+ *       here, which saves a round trip.
  * </ul>
  */
 final class LockWaiters {
@@ -70,13 +75,31 @@ final class LockWaiters {
      * Runs {@code then} when no transaction locks the key of the waiting command any more. After {@link #HELD_NANOS},
      * runs it even if the key is still locked.
      *
-     * @param router the gateway that has made the batch. For relayed reads, only the relay is known
      * @param keyHash the hash of that key
      */
-    void add(BatchRequest request, int router, long keyHash, Runnable then) {
+    void addRead(BatchRequest request, long keyHash, Runnable then) {
+        Stop stop = new Stop(request.from(), false, request.partition(), keyHash);
+        add(stop, hasLongLock(stop.partition) && report(stop), then);
+    }
+
+    /**
+     * Like {@link #addRead}, for an entry whose first command waits. If that command only reads, its first stop is delayed, too:
+     * a transaction that insists on its turn learns from the answer that the key has just become free.
+     */
+    void addWrite(int partition, Entry entry, long keyHash, Runnable then) {
+        // The id in the request would be that of a relay.
+        int router = ChannelIds.nodeOf(CommandBatch.channelId(entry.bytes(), entry.offset()));
+        Stop stop = new Stop(router, true, partition, keyHash);
+        int headerBytes = CommandBatch.headerBytes(entry.bytes(), entry.offset());
+        CommandReader commands =
+                new CommandReader().reset(entry.bytes(), entry.offset() + headerBytes, entry.length() - headerBytes);
+        boolean isFirstStop = commands.next() && !commands.isRead() && reportWrite(stop);
+        add(stop, isFirstStop || (commands.next() && hasLongLock(partition) && report(stop)), then);
+    }
+
+    private void add(Stop stop, boolean isAnsweredAtOnce, Runnable then) {
         Marks.reached("a command waits for the lock of a transaction");
-        Stop stop = new Stop(router, request.write(), request.partition(), keyHash);
-        if (stop.write ? reportWrite(stop) : hasLongLock(stop.partition) && report(stop)) {
+        if (isAnsweredAtOnce) {
             loop.execute(then);
         } else {
             waiters.add(new Waiter(stop, clock.monotonicNanos() + HELD_NANOS, then));

@@ -26,7 +26,6 @@ import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.StoredRing;
 import io.ringleader.store.Unsettled;
 import io.ringleader.store.command.ByteWriter;
-import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.TransactionId;
 import java.util.ArrayList;
@@ -445,8 +444,7 @@ public final class StoreHost {
             }
             Runnable answer = () -> sends.forEach(Runnable::run);
             if (applied.lockedKey().isPresent() && applied.answered() == 0) {
-                int router = ChannelIds.nodeOf(channelId);
-                waiters.add(proposal.writes.get(0), router, applied.lockedKey().getAsLong(), answer);
+                waiters.addWrite(partition, entry, applied.lockedKey().getAsLong(), answer);
             } else {
                 cache.answer(partition, channelId, applied.lackingBytes(), answer);
             }

@@ -160,7 +160,7 @@ public final class StoreReads {
         }
         if (mayWaitForLock) {
             long sinceIndex = store.appliedIndex();
-            waiters.add(request, request.from(), served.lockedKey().getAsLong(), () -> {
+            waiters.addRead(request, served.lockedKey().getAsLong(), () -> {
                 if (hasApplied(partition, sinceIndex)) {
                     whenThereIsRoom(request, later -> answer(later, read, false));
                 }

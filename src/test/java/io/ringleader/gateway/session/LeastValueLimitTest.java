@@ -12,7 +12,7 @@ class LeastValueLimitTest {
     }
 
     @Test
-    void aLargeBatchDoesNotRaiseTheLimit() {
-        assertThat(new ValueLimit(() -> true, 1 << 20).bytes()).isEqualTo(2_048);
+    void aBatchWithRoomForSeveralGatsKeepsTheUsualLimit() {
+        assertThat(new ValueLimit(() -> true, 8_192).bytes()).isEqualTo(2_048);
     }
 }

@@ -163,9 +163,9 @@ class StoreHostTest {
         host.reads.serve(new ReadWork(request, world.wallMillis()));
     }
 
-    /** Applies a set of the locked key that node 2 has relayed. The request has the index as its id. */
-    private void writeOf(int router, long index) {
-        byte[] batch = Command.batch(router, 1, index, List.of(Command.set("k", "v")));
+    /** Applies a command that node 2 has relayed. The request has the index as its id. */
+    private void writeOf(int router, long index, Command command) {
+        byte[] batch = Command.batch(router, 1, index, List.of(command));
         Proposal proposal = new Proposal(index, 1, 0, new BatchRequest(2, index, 0, true, 1, batch), 0);
         Entry entry = new Entry(index, 1, EntryType.COMMANDS, Command.stamped(batch, world.wallMillis()));
         host.apply(0, List.of(new Committed(entry, proposal)), new PartitionTimes.Stamp(0, host.times.passedMillis()));
@@ -176,10 +176,18 @@ class StoreHostTest {
     void onlyTheFirstWriteOfEachRouterLearnsOfALockAtOnce() {
         host.add(0);
         lock(0);
-        writeOf(1, 2);
-        writeOf(1, 3);
-        writeOf(3, 4);
+        writeOf(1, 2, Command.delete("k"));
+        writeOf(1, 3, Command.delete("k"));
+        writeOf(3, 4, Command.delete("k"));
         assertThat(answered).containsExactly(2L, 4L);
+    }
+
+    @Test
+    void aReadThroughTheLogWaitsForTheLock() {
+        host.add(0);
+        lock(0);
+        writeOf(1, 2, Command.get("k"));
+        assertThat(answered).isEmpty();
     }
 
     @Test
