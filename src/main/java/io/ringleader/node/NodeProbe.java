@@ -44,6 +44,12 @@ public final class NodeProbe {
         parts.env().raftLoop().execute(() -> parts.raft().transferLeadership(partition, target));
     }
 
+    /** Takes a higher incarnation, as if a second process had used the id of this node. */
+    public void raiseIncarnation() {
+        long ofSecondProcess = parts.router().incarnation.current() + 1;
+        parts.env().raftLoop().execute(() -> peers.raiseIncarnation(ofSecondProcess));
+    }
+
     /** Takes a snapshot of the partition soon, even if its log is short. */
     public void takeSnapshot(int partition) {
         parts.env().raftLoop().execute(() -> parts.raft().onLogTooLong(List.of(partition)));

@@ -11,8 +11,8 @@ public interface ClusterListener {
     default void onLeader(int partition, int leader) {}
 
     /**
-     * Called when this gateway has connected to a node. The incarnation identifies the process of that node, because
-     * it grows with each start of the node.
+     * Called when this gateway has connected to a node, or has learned of a higher incarnation of a node. The incarnation
+     * grows with each start of that node, and sometimes while the node runs.
      */
-    default void onPeerUp(int node, long incarnation) {}
+    default void onIncarnation(int node, long incarnation) {}
 }

@@ -243,9 +243,9 @@ public final class LeaderSearch {
 
     // ---- connections to other nodes
 
-    /** Called when this gateway has connected to a node, whose process has this incarnation. */
-    public void onPeerUp(int node, long incarnation) {
-        listeners.forEach(listener -> listener.onPeerUp(node, incarnation));
+    /** See {@link ClusterListener#onIncarnation}. */
+    public void onIncarnation(int node, long incarnation) {
+        listeners.forEach(listener -> listener.onIncarnation(node, incarnation));
     }
 
     /** Called when the connection to another node was lost. Requests and results may have been lost with it. */

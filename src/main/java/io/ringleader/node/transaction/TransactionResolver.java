@@ -44,7 +44,7 @@ public final class TransactionResolver implements ClusterListener {
 
     private final long timeoutMillis;
     private final Map<TransactionId, Settlement> underWay = new HashMap<>();
-    /** By node: the incarnation of the newest process to which this node was connected. */
+    /** By node: the highest incarnation that this node knows. */
     private final Map<Integer, Long> incarnations = new HashMap<>();
 
     /** By partition: when this node first saw each of the {@linkplain Unsettled unsettled} transactions. */
@@ -69,7 +69,7 @@ public final class TransactionResolver implements ClusterListener {
     }
 
     @Override
-    public void onPeerUp(int node, long incarnation) {
+    public void onIncarnation(int node, long incarnation) {
         incarnations.put(node, incarnation);
     }
 

@@ -7,8 +7,10 @@ import io.ringleader.lab.sim.workload.OldLocks;
 import io.ringleader.lab.sim.workload.Rivals;
 import io.ringleader.lab.sim.workload.Rivals.Move;
 import io.ringleader.node.OneThreadCluster;
+import io.ringleader.node.apply.StoreHost;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Lets clients compete for locks at two proxies. The workloads fail by themselves if an answer is wrong or late. */
@@ -60,6 +62,25 @@ class ContestTest {
     void aBystanderDoesNotWaitForTheLocksOfAFrozenProxy() {
         new Bystanders(cluster, random, coverage, PROXY, ROUND_TRIP_MILLIS).besideFrozenProxy(OTHER_PROXY);
         assertSeen(Sight.BYSTANDERS_BESIDE_FROZEN_PROXY);
+    }
+
+    @Test
+    void leadersEndTheLocksOfANodeThatHasRaisedItsIncarnation() {
+        cluster.runMillis(3_000);
+        int gateway = cluster.nodes().stream()
+                .filter(node -> node != cluster.leaderOf(0) && node != cluster.leaderOf(1))
+                .findFirst()
+                .orElseThrow();
+        String sets = TextClient.set(cluster.keyOf(0, 0), 0, "1") + "\r\n" + TextClient.set(cluster.keyOf(1, 0), 0, "1")
+                + "\r\n";
+        cluster.client(gateway).send(TextClient.transaction(sets), answer -> {});
+        StoreHost ofLeader = cluster.probe(cluster.leaderOf(0)).store();
+        BooleanSupplier isLocked = () -> ofLeader.stores().stream().anyMatch(store -> store.lockedKeys() > 0);
+        cluster.runUntil(isLocked, 100, "the transaction holds a lock");
+        cluster.stallLoop(gateway, "client", 1_000);
+        cluster.probe(gateway).raiseIncarnation();
+        cluster.runMillis(300);
+        assertThat(isLocked.getAsBoolean()).isFalse();
     }
 
     @Test
