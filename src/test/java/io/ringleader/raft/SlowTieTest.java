@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.raft.Message.PreVote;
 import io.ringleader.raft.Message.PreVoteReply;
+import io.ringleader.raft.Message.VoteReply;
 import org.junit.jupiter.api.Test;
 
-/** Node 1 is a candidate in term 1, and node 2 asks for its pre-vote. */
+/** Node 1 is a candidate in term 1, whose election takes longer than a timeout. */
 class SlowTieTest {
     private static OneNode slowCandidate(int voters) {
         OneNode node = OneNode.fresh(voters);
@@ -44,6 +45,34 @@ class SlowTieTest {
         OneNode node = slowCandidate(3);
         node.advance(TIMEOUT_MAX);
         assertThat(askForPreVote(node, 0)).isTrue();
+    }
+
+    private static OneNode refusedByAll(int voters) {
+        OneNode node = slowCandidate(voters);
+        node.others().forEach(voter -> node.receive(new VoteReply(voter, 1, 1, false)));
+        return node;
+    }
+
+    @Test
+    void aSlowLoserDoesNotDeposeTheWinnerWithAnEarlierPreVote() {
+        OneNode node = refusedByAll(3);
+        node.receive(new PreVoteReply(2, 1, 2, true));
+        assertThat(node.raft().term()).isEqualTo(1);
+    }
+
+    @Test
+    void aSlowLoserCampaignsAgainIfNoWinnerAppears() {
+        OneNode node = refusedByAll(3);
+        node.pass(TIMEOUT_MAX + TIMEOUT_MIN);
+        node.receive(new PreVoteReply(2, 1, 2, true));
+        assertThat(node.raft().term()).isEqualTo(2);
+    }
+
+    @Test
+    void aSlowLoserDoesNotWaitIfNoRivalCanHaveWon() {
+        OneNode node = refusedByAll(2);
+        node.receive(new PreVoteReply(2, 1, 2, true));
+        assertThat(node.raft().term()).isEqualTo(2);
     }
 
     @Test
