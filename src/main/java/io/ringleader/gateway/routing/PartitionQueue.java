@@ -142,6 +142,7 @@ final class PartitionQueue {
      */
     void keepIncarnation(long old) {
         if (ofTransactions) {
+            endBatch(); // a later transaction must carry the new incarnation, which fences off the old PREPARE
             unanswered().forEach(batch -> batch.keepIncarnation(old));
         }
     }

@@ -83,7 +83,7 @@ final class LockWaiters {
     }
 
     /**
-     * Like {@link #addRead}, for an entry whose first command waits. If that command only reads, its first stop is delayed, too:
+     * Like {@link #addRead}, for an entry whose first command waits. A first stop is no reason to answer a read at once:
      * a transaction that insists on its turn learns from the answer that the key has just become free.
      */
     void addWrite(int partition, Entry entry, long keyHash, Runnable then) {

@@ -417,6 +417,20 @@ class RouterTest extends RouterHarness {
     }
 
     @Test
+    void transactionsOfTwoIncarnationsShareNoBatch() {
+        long old = side.router.incarnation.current();
+        side.loop.execute(() -> {
+            for (long each : new long[] {old, old + 1}) {
+                side.router.incarnation.raiseTo(each);
+                Encodable entry = out -> TransactionCommands.forget(out, new TransactionId(1, each, 1), true);
+                side.router.askTransaction(0, entry, 1, 0, ResultHandler.IGNORE, 0);
+            }
+        });
+        side.world.runMillis(10);
+        assertThat(side.next().request().commandCount()).isEqualTo(1);
+    }
+
+    @Test
     void anIncompleteAnswerToAWriteDoesNotSayThatItWasNotApplied() {
         set(key).says("incr " + key + " 1\r\n");
         Asked first = side.next();
