@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.Target;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.function.Consumer;
 
@@ -40,8 +41,19 @@ final class LockTurns extends PausingClients<Target> {
     private final Coverage coverage;
     private final List<Pair> pairs = new ArrayList<>();
 
+    /**
+     * While a partition without a leader cannot evict, a write that needs room may be refused, and noreply hides that error. So
+     * in such a run, the first holder only creates the item, and all later values have the same length.
+     */
+    private final boolean mayNeedEvictions;
+
     LockTurns(Target cluster, Random random, Coverage coverage) {
+        this(cluster, random, coverage, false);
+    }
+
+    LockTurns(Target cluster, Random random, Coverage coverage, boolean mayNeedEvictions) {
         super(cluster, random, CLIENTS);
+        this.mayNeedEvictions = mayNeedEvictions;
         this.coverage = coverage;
         pauseMaxMillis = 30;
     }
@@ -93,8 +105,9 @@ final class LockTurns extends PausingClients<Target> {
         if (answer.equals("END") || answer.startsWith("VALUE ")) {
             requireLast(pair, answer.equals("END") ? 0 : Integer.parseInt(TextClient.valueOf(answer)));
             coverage.saw(Sight.LOCK_TURN);
-            pair.version++;
-            write = TextClient.noreply(TextClient.set(pair.data, 0, Integer.toString(pair.version))) + "\r\n";
+            pair.version += mayNeedEvictions && answer.equals("END") ? 0 : 1;
+            String value = String.format(Locale.ROOT, mayNeedEvictions ? "%08d" : "%d", pair.version);
+            write = TextClient.noreply(TextClient.set(pair.data, 0, value)) + "\r\n";
         }
         client.sendOnly(write + "delete " + pair.lock + " noreply\r\n");
     }

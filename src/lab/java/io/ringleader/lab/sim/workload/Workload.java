@@ -68,7 +68,12 @@ public enum Workload {
                         case BACKUPS ->
                             new Backups(scene, random, coverage, ages, witnesses(all), load.mayFill(), isCareful);
                         case KEY_LISTS -> new KeyLists(scene, random, coverage, load.keepsUp());
-                        case LOCKS -> new LockTurns(cluster, random, coverage);
+                        case LOCKS ->
+                            new LockTurns(
+                                    cluster,
+                                    random,
+                                    coverage,
+                                    !cluster.options().cachePrefixes.isEmpty());
                         case ORDERED_WRITES -> new OrderedWrites(cluster, random, coverage);
                         case OWN_KEYS -> new OwnKeys(scene, random, coverage, mix.earlyMillis());
                     });
