@@ -76,6 +76,17 @@ class SlowTieTest {
     }
 
     @Test
+    void aFrozenVoterDoesNotLengthenTheWaitForAWinner() {
+        OneNode node = OneNode.fresh(3);
+        node.campaign();
+        node.advance(9 * TIMEOUT_MIN);
+        node.others().forEach(voter -> node.receive(new VoteReply(voter, 1, 1, false)));
+        node.pass(TIMEOUT_MAX + TIMEOUT_MIN / 2);
+        node.receive(new PreVoteReply(2, 1, 2, true));
+        assertThat(node.raft().term()).isEqualTo(2);
+    }
+
+    @Test
     void aYoungCandidateYields() {
         OneNode node = OneNode.fresh(3);
         node.campaign();
