@@ -387,6 +387,11 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     }
 
     @Override
+    public long nowNanos() {
+        return clock.monotonicNanos();
+    }
+
+    @Override
     public long oldest(int partition) {
         return unfinishedIn.get(partition).first();
     }

@@ -34,6 +34,8 @@ final class TransactionAttempt implements ResultHandler {
     interface Coordinator {
         Router router();
 
+        long nowNanos();
+
         /** The lowest number of all unfinished attempts of this process in which the partition takes part. */
         long oldest(int partition);
 
@@ -62,7 +64,12 @@ final class TransactionAttempt implements ResultHandler {
     private static final byte NONE = 0;
     private static final long ABOUT_BYTES = 64;
     /** See {@link #askAgain}. Two attempts may wait for each other, so one of them must give up. */
-    private static final int REPEATS_MAX = 4;
+    private static final int REPEATS = 4;
+    /**
+     * The attempt also asks again for this many of its slowest round trips. Suppose the busy partition is on this node: otherwise all
+     * repeats would be over before a distant rival can release the key.
+     */
+    private static final int REPEATED_ROUND_TRIPS = 3;
     /** A vote that takes this many times as long as the first vote shows a slow partition, even in a slow cluster. */
     private static final int MUCH_SLOWER = 4;
 
@@ -94,6 +101,10 @@ final class TransactionAttempt implements ResultHandler {
 
     private Outcome told = Outcome.OPEN;
     final long beganNanos;
+
+    // Both stop changing at the first repeat, see askAgain.
+    private long lastResultNanos;
+    private long slowestRoundTripNanos;
     /** When to withdraw a vote, see {@link #loseInterest}; empty until a participant has voted. */
     private OptionalLong withdrawAtNanos = OptionalLong.empty();
     /**
@@ -155,6 +166,7 @@ final class TransactionAttempt implements ResultHandler {
         nameParticipant =
                 plan.nameIn() == TransactionPlan.NO_NAME ? -1 : Arrays.binarySearch(partitions, plan.nameIn());
         beganNanos = nowNanos;
+        lastResultNanos = nowNanos;
     }
 
     void begin() {
@@ -259,6 +271,11 @@ final class TransactionAttempt implements ResultHandler {
         byte answered = opInFlight[i];
         require(answered != NONE, "each request to a participant has one result");
         opInFlight[i] = NONE;
+        if (order.size() > 1 && repeats == 0) {
+            long nowNanos = coordinator.nowNanos();
+            slowestRoundTripNanos = Math.max(slowestRoundTripNanos, nowNanos - lastResultNanos);
+            lastResultNanos = nowNanos;
+        }
         if (result.code() == Result.RAN) {
             int from = result.valueOffset();
             results[i] = Arrays.copyOfRange(buffer, from, from + result.valueLength());
@@ -289,7 +306,8 @@ final class TransactionAttempt implements ResultHandler {
     private boolean mayAskAgain() {
         return told == Outcome.OPEN
                 && order.size() > 1
-                && repeats < REPEATS_MAX
+                && (repeats < REPEATS
+                        || coordinator.nowNanos() - lastResultNanos < REPEATED_ROUND_TRIPS * slowestRoundTripNanos)
                 && hasLocked()
                 && coordinator.mayKeepLocks(this);
     }

@@ -216,9 +216,20 @@ class TransactionAttemptTest {
     void anOldTransactionReleasesItsLocksIfThePartitionStaysBusy() {
         lockFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
         for (int i = 0; i < 5; i++) {
+            side.world.runMillis(LONGEST_PAUSE_MILLIS); // as slow as the first partition
             answer(Op.PREPARE, Vote.BUSY);
         }
         assertThat(side.asked).anyMatch(each -> each.request().write() && each.op() == Op.ABORT);
+    }
+
+    @Test
+    void anOldTransactionAsksANearPartitionForAsLongAsADistantOne() {
+        lockFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
+        for (int i = 0; i < 10; i++) {
+            answer(Op.PREPARE, Vote.BUSY);
+        }
+        answer(Op.PREPARE, Vote.YES);
+        assertThat(client.heard()).isEqualTo("STORED\r\n");
     }
 
     /** Partition 0 has the name. Partition 1 votes later than any attempt may wait. */
