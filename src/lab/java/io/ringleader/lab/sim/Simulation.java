@@ -310,7 +310,7 @@ public final class Simulation {
 
     private void startClients() {
         clients.addAll(Workload.create(
-                plan.workloads, scene, coverage, history, plan.letterBytes(), plan.load, plan.mode != Mode.STORM));
+                plan.workloads, scene, coverage, history, plan.letterBytes(), answers, plan.mode != Mode.STORM));
         clients.addAll(plan.cache.clients(cluster, random, coverage, plan.mix.flushes() > 0));
         if (plan.steady != null) {
             steady = new Crowd(cluster, new Random(random.nextLong()), "steady", plan.steady);

@@ -122,6 +122,18 @@ public final class Answers {
         refusals.onSilentPartition();
     }
 
+    /**
+     * Returns whether a store has answered "out of memory" since then, while a partition could not evict. That answer is right
+     * unless service was promised, but a client does not see it for a write with noreply.
+     */
+    public boolean hasRefusedWritesSince(long millis) {
+        return promised.isEmpty() && refusals.hasRefusedForSilenceSince(millis);
+    }
+
+    public Load load() {
+        return load;
+    }
+
     public void count(Coverage coverage) {
         coverage.saw("answers that had to be a quick success", judgedStrictly);
     }

@@ -5,6 +5,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.node.Node;
 import io.ringleader.ring.Ring;
+import io.ringleader.store.StoreCounters.Counter;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
@@ -39,6 +40,11 @@ final class Refusals {
     /** When a node last found a partition silent. */
     private long silentMillis = Long.MIN_VALUE;
 
+    /** The sum of the refusals that the running nodes have counted. */
+    private long refusalCount;
+    /** When {@link #refusalCount} last rose while a partition was silent. */
+    private long refusedMillis = Long.MIN_VALUE;
+
     private RingRecord inForce;
     /** The placement of {@link #inForce}, which is expensive to compute. */
     private Ring ring;
@@ -55,6 +61,21 @@ final class Refusals {
 
     boolean wasAnySilentSince(long millis) {
         return silentMillis >= millis - REPORTS_MILLIS;
+    }
+
+    boolean hasRefusedForSilenceSince(long millis) {
+        return refusedMillis >= millis;
+    }
+
+    private void countRefusals() {
+        long count = cluster.nodes().stream()
+                .filter(cluster::isUp)
+                .mapToLong(node -> cluster.probe(node).store().counters().get(Counter.OUT_OF_MEMORY))
+                .sum();
+        if (count > refusalCount && wasAnySilentSince(lookMillis)) {
+            refusedMillis = cluster.nowMillis();
+        }
+        refusalCount = count;
     }
 
     private boolean hasCaches() {
@@ -78,6 +99,7 @@ final class Refusals {
                         each -> Math.max(sizes[each], node.probe().store().usedBytes(each)));
             }
         }
+        countRefusals();
         lookMillis = cluster.nowMillis();
         fullMillis = fullestBytes() >= roomBytes() / 100 * FULL_PERCENT ? cluster.nowMillis() : fullMillis;
     }

@@ -53,6 +53,8 @@ final class LibraryClient {
     private TextClient connection;
     /** When the client has last sent a pipeline or got an answer. */
     private long activeMillis;
+    /** When the client has last sent a pipeline. */
+    private long sentMillis;
 
     /** Whether the node stood still when the client sent its last pipeline, and has answered nothing since. */
     private boolean isUnread;
@@ -113,6 +115,7 @@ final class LibraryClient {
         }
 
         activeMillis = cluster.nowMillis();
+        sentMillis = activeMillis;
         isUnread = Proxies.isProxy(node) ? !cluster.proxies().get(node).isAwake() : cluster.isStalled(node, "client");
         open.addAll(pipeline);
         TextClient used = connection;
@@ -151,6 +154,11 @@ final class LibraryClient {
         if (used != connection || isRecovering) {
             return;
         }
+        if (open.peek() != call && plan.hasRefusedWritesSince.test(sentMillis)) {
+            addRefusedCalls();
+            abandon("a write with noreply may have found no memory");
+            return;
+        }
         boolean failed =
                 answer.equals(TextClient.LOST) || (answer.contains("SERVER_ERROR") && !answer.contains("too large"));
         // If a silent command fails, the node closes the connection. So even a failed read shows that none has failed.
@@ -161,10 +169,8 @@ final class LibraryClient {
             if (isLast && answer.startsWith("SERVER_ERROR not applied")) {
                 open.removeIf(each -> each == call);
             }
-            if (answer.contains("out of memory") && cluster.options().settings.get(Schema.REFUSED_SET_REMOVES)) {
-                List<Call> sent = List.copyOf(open); // the node may have refused any of these commands
-                open.clear();
-                sent.forEach(each -> open.addAll(List.of(each, each.refused())));
+            if (answer.contains("out of memory")) {
+                addRefusedCalls();
             }
             abandon(call + " is answered " + answer);
         } else if (isLast) {
@@ -183,6 +189,15 @@ final class LibraryClient {
     }
 
     // ---- after a failure
+
+    /** The node may have refused any of the open commands, and a refused set may remove the old value. */
+    private void addRefusedCalls() {
+        if (cluster.options().settings.get(Schema.REFUSED_SET_REMOVES)) {
+            List<Call> sent = List.copyOf(open);
+            open.clear();
+            sent.forEach(each -> open.addAll(List.of(each, each.refused())));
+        }
+    }
 
     private void abandon(String why) {
         cluster.note("a client of " + node + " gives up " + open + ": " + why);

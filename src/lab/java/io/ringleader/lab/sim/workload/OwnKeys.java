@@ -17,6 +17,7 @@ import io.ringleader.lab.sim.fault.Trouble;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -42,6 +43,8 @@ final class OwnKeys extends PausingClients<SimCluster> {
     final double quietShare;
     /** Whether clients give up if a command takes much longer than the command timeout. */
     final boolean givesUp;
+    /** Whether a store has rightly refused a write for lack of memory since this time. */
+    final LongPredicate hasRefusedWritesSince;
 
     final List<Overwritten> overwritten = new ArrayList<>();
     private final Scene scene;
@@ -49,8 +52,9 @@ final class OwnKeys extends PausingClients<SimCluster> {
     private final List<LibraryClient> owners = new ArrayList<>();
 
     /** @param earlyMillis by how much items may expire too early */
-    OwnKeys(Scene scene, Random random, Coverage coverage, long earlyMillis) {
+    OwnKeys(Scene scene, Random random, Coverage coverage, long earlyMillis, LongPredicate hasRefusedWritesSince) {
         super(scene.cluster(), random, pick(random, 2, 2, 10) + HASTY_CLIENTS);
+        this.hasRefusedWritesSince = hasRefusedWritesSince;
         this.scene = scene;
         this.coverage = coverage;
         values = new Values(cluster, earlyMillis == 0);

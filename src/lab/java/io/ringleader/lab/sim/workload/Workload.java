@@ -47,10 +47,11 @@ public enum Workload {
             Coverage coverage,
             MixedWorkload history,
             int letterBytes,
-            Answers.Load load,
+            Answers answers,
             boolean isCareful) {
         SimCluster cluster = scene.cluster();
         Random random = new Random(scene.random().nextLong());
+        Answers.Load load = answers.load();
         Mix mix = history.mix;
         PartitionAges ages = kinds.contains(LIFETIMES) || kinds.contains(BACKUPS) ? new PartitionAges(scene) : null;
         List<Clients> all = new ArrayList<>();
@@ -75,7 +76,8 @@ public enum Workload {
                                     coverage,
                                     !cluster.options().cachePrefixes.isEmpty());
                         case ORDERED_WRITES -> new OrderedWrites(cluster, random, coverage);
-                        case OWN_KEYS -> new OwnKeys(scene, random, coverage, mix.earlyMillis());
+                        case OWN_KEYS ->
+                            new OwnKeys(scene, random, coverage, mix.earlyMillis(), answers::hasRefusedWritesSince);
                     });
         }
         return all;
