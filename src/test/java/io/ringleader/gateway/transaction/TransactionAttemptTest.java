@@ -223,6 +223,25 @@ class TransactionAttemptTest {
     }
 
     @Test
+    void anOldTransactionThatHoldsAHigherPartitionGivesUpLast() {
+        client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            side.world.runMillis(10);
+            answer(Op.PREPARE, Vote.YES, Vote.BUSY);
+            answer(Op.ABORT, Vote.GONE);
+        }
+        side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
+        side.world.runMillis(LONGEST_PAUSE_MILLIS);
+        answer(Op.PREPARE, Vote.YES);
+        for (int i = 0; i < 5; i++) {
+            side.world.runMillis(LONGEST_PAUSE_MILLIS);
+            answer(Op.PREPARE, Vote.BUSY);
+        }
+        answer(Op.PREPARE, Vote.YES);
+        assertThat(client.heard()).isEqualTo("STORED\r\n");
+    }
+
+    @Test
     void anOldTransactionAsksANearPartitionForAsLongAsADistantOne() {
         lockFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
         for (int i = 0; i < 10; i++) {
