@@ -124,10 +124,12 @@ public final class Answers {
 
     /**
      * Returns whether a store has answered "out of memory" since then, while a partition could not evict. That answer is right
-     * unless service was promised, but a client does not see it for a write with noreply.
+     * during a fault unless service was promised, but a client does not see it for a write with noreply.
      */
     public boolean hasRefusedWritesSince(long millis) {
-        return promised.isEmpty() && refusals.hasRefusedForSilenceSince(millis);
+        return promised.isEmpty()
+                && refusals.hasRefusedForSilenceSince(millis)
+                && !scene.harmSince(millis - UNREST_MILLIS).isEmpty();
     }
 
     public Load load() {

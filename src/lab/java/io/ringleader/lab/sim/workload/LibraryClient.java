@@ -49,6 +49,9 @@ final class LibraryClient {
     /** The commands whose outcome is not known, in the order in which the client has sent them. */
     private final ArrayDeque<Call> open = new ArrayDeque<>();
 
+    /** A command in {@link #open} that has certainly taken effect, although earlier commands may have been refused. */
+    private Call acknowledged;
+
     private int node;
     private TextClient connection;
     /** When the client has last sent a pipeline or got an answer. */
@@ -154,27 +157,26 @@ final class LibraryClient {
         if (used != connection || isRecovering) {
             return;
         }
-        if (open.peek() != call && plan.hasRefusedWritesSince.test(sentMillis)) {
-            addRefusedCalls();
-            abandon("a write with noreply may have found no memory");
-            return;
-        }
+        boolean mayHideRefusal = open.peek() != call && plan.hasRefusedWritesSince.test(sentMillis);
         boolean failed =
                 answer.equals(TextClient.LOST) || (answer.contains("SERVER_ERROR") && !answer.contains("too large"));
         // If a silent command fails, the node closes the connection. So even a failed read shows that none has failed.
-        while ((failed ? answer.contains("not read") : isLast) && open.peek() != call) {
+        while (!mayHideRefusal && (failed ? answer.contains("not read") : isLast) && open.peek() != call) {
             open.poll().effect().accept(state);
         }
         if (failed) {
             if (isLast && answer.startsWith("SERVER_ERROR not applied")) {
                 open.removeIf(each -> each == call);
             }
-            if (answer.contains("out of memory")) {
+            if (mayHideRefusal || answer.contains("out of memory")) {
                 addRefusedCalls();
             }
             abandon(call + " is answered " + answer);
+        } else if (isLast && mayHideRefusal) {
+            acknowledged = call;
+            addRefusedCalls();
+            abandon("a write with noreply may have found no memory");
         } else if (isLast) {
-
             String right = open.poll().answer().apply(state);
             if (!answer.equals(right)) {
                 throw cluster.failure(("A client gets a wrong answer for its own keys: " + call + " is answered "
@@ -195,7 +197,7 @@ final class LibraryClient {
         if (cluster.options().settings.get(Schema.REFUSED_SET_REMOVES)) {
             List<Call> sent = List.copyOf(open);
             open.clear();
-            sent.forEach(each -> open.addAll(List.of(each, each.refused())));
+            sent.forEach(each -> open.addAll(each == acknowledged ? List.of(each) : List.of(each, each.refused())));
         }
     }
 
@@ -248,7 +250,11 @@ final class LibraryClient {
     private void requirePossible(String key, String answer) {
         Set<Map<String, String>> states = new HashSet<>(List.of(new HashMap<>(state)));
         for (Call call : open) {
-            for (Map<String, String> before : List.copyOf(states)) {
+            List<Map<String, String>> earlier = List.copyOf(states);
+            if (call == acknowledged) {
+                states.clear();
+            }
+            for (Map<String, String> before : earlier) {
                 Map<String, String> after = new HashMap<>(before);
                 call.effect().accept(after);
                 states.add(after);
