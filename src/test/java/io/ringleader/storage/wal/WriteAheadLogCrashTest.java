@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.storage.disk.DamagedFileException;
+import io.ringleader.storage.disk.DiskFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -123,6 +124,25 @@ class WriteAheadLogCrashTest {
         assertThat(open(disk, seed + 4).groups()).isEqualTo(found);
     }
 
+    /** A segment that the log has deleted after it had synced the last segment up to {@code syncedEnd}. */
+    private record Deleted(String path, byte[] content, int syncedEnd) {
+        /** The log deletes a segment only after that sync, so a crash that cuts the log earlier leaves the segment. */
+        void restoreIfCutEarlier(MemoryDisk disk, int cut) throws IOException {
+            if (cut < syncedEnd) {
+                try (DiskFile file = disk.create(path)) {
+                    file.write(0, ByteBuffer.wrap(content));
+                    file.sync();
+                }
+            }
+        }
+    }
+
+    @Tag("long")
+    @Example
+    void aCutBeforeTheSnapshotThatFreedASegmentLosesNothingElse() throws IOException {
+        aLastSegmentCutAnywhereLosesOnlyWhatComesAfterTheCut(8_179_867);
+    }
+
     /** Damages the last segment at every byte: shortens the file there, or overwrites the rest with zeros. */
     @Tag("long")
     @Property(tries = 3, shrinking = ShrinkingMode.OFF)
@@ -132,18 +152,25 @@ class WriteAheadLogCrashTest {
         WriteAheadLog log = open(disk, seed).log();
         List<Integer> acknowledgedStates = new ArrayList<>();
         List<Integer> acknowledgedEnds = new ArrayList<>();
+        List<Deleted> deleted = new ArrayList<>();
         String last = "";
         history.create(log, 0);
         for (int step = 0; step < 60; step++) {
+            MemoryDisk before = disk.copy(seed);
             history.step(log);
             history.sync(log);
+            int end = validEnd(disk.content(newestSegment(disk)));
+            before.paths().stream()
+                    .filter(path -> path.endsWith(".log") && !disk.exists(path))
+                    .forEach(path -> deleted.add(new Deleted(path, before.content(path), end)));
             if (!newestSegment(disk).equals(last)) {
                 last = newestSegment(disk);
                 acknowledgedStates.clear();
                 acknowledgedEnds.clear();
+                deleted.clear();
             }
             acknowledgedStates.add(history.acknowledged());
-            acknowledgedEnds.add(validEnd(disk.content(last)));
+            acknowledgedEnds.add(end);
         }
         byte[] content = disk.content(last);
         int checkpointEnd = (int) SegmentHeader.decode(ByteBuffer.wrap(content)).checkpointEnd();
@@ -163,6 +190,9 @@ class WriteAheadLogCrashTest {
                     // the checkpoint was durable before the file had its name
                     assertThatThrownBy(() -> open(damaged, seed)).isInstanceOf(DamagedFileException.class);
                     continue;
+                }
+                for (Deleted segment : deleted) {
+                    segment.restoreIfCutEarlier(damaged, cut);
                 }
                 int acknowledged = 0;
                 for (int i = 0; i < acknowledgedEnds.size(); i++) {
