@@ -41,6 +41,8 @@ class LeaderPolicyTest {
             LEADING   | an entry waits; its election has taken 1 T                  | 6 T    | STEP_DOWN
             LEADING   | an entry waits; its election has taken 4 T                  | 16 T   | STEP_DOWN
             LEADING   | an entry waits; its election has taken 9 T                  | 20 T   | STEP_DOWN
+            LEADING   | an entry waits; its election has taken 4 T; long ago        | 16 T   | STEP_DOWN
+            LEADING   | only its disk lacks an entry; its election has taken 4 T    | 6 T    | STEP_DOWN
             LEADING   | an entry waits; the other voters are behind                 | 20 T   | STEP_DOWN
             LEADING   | an entry waits; a disk is slow                              | 80 T   | STEP_DOWN
             LEADING   | an entry waits; the other disks do not work                 | always | WAIT
@@ -62,6 +64,8 @@ class LeaderPolicyTest {
             "its election has taken 1 T",
             "its election has taken 4 T",
             "its election has taken 9 T",
+            "long ago",
+            "only its disk lacks an entry",
             "it has stepped down before without a commit",
             "the other voters are behind",
             "a disk is slow",
@@ -122,6 +126,7 @@ class LeaderPolicyTest {
         }
         boolean leads = state == State.LEADING || state == State.PROVING;
         policy.onRoleChange(leads, nowNanos);
+        nowNanos += facts.contains("long ago") ? 100 * T : 0;
         if (state == State.VOTING || facts.contains("its vote has taken 1 T")) {
             policy.onVote();
         }
@@ -156,7 +161,7 @@ class LeaderPolicyTest {
         long fastIndex = facts.contains("a disk is slow") ? -1 : facts.contains("the other voters are behind") ? 0 : 10;
         return new Commits(
                 committed,
-                committed,
+                facts.contains("only its disk lacks an entry") ? 9 : committed,
                 10,
                 false,
                 facts.contains("a disk is slow"),
