@@ -464,9 +464,13 @@ final class Batch {
         return via == Servers.NO_NODE ? target : via;
     }
 
-    /** Whether the batch was sent only once, without a relay, and waits for its result. */
+    /** Whether the batch was sent only once, and waits for its result. */
+    boolean isInFirstAttempt() {
+        return attempts == 1 && awaitsResult();
+    }
+
     boolean isInFirstDirectAttempt() {
-        return attempts == 1 && requestId != 0 && via == Servers.NO_NODE;
+        return isInFirstAttempt() && via == Servers.NO_NODE;
     }
 
     /**

@@ -231,7 +231,7 @@ final class PartitionQueue {
      * <li>The batch is small, because each channel keeps the results of its last batch in the replicas.
      * <li>The batch is not much smaller than the batches in flight together. Suppose 30 clients use one key: otherwise
      *     the first commands would take all channels, and the remaining commands would wait for a whole round trip.
-     * <li>No batch in flight was repeated or relayed. Otherwise more batches would only have to be repeated.
+     * <li>Each batch in flight {@linkplain #isOnUsualRoute takes the usual route}.
      * <li>No command must wait for a command in flight, because batches may overtake each other.
      * </ul>
      */
@@ -252,12 +252,22 @@ final class PartitionQueue {
             return false;
         }
         for (Batch batch : inFlight) {
-            if (batch.isUsual() && (!batch.isInFirstDirectAttempt() || !next.isIndependentOf(batch))) {
+            if (batch.isUsual() && (!isOnUsualRoute(batch) || !next.isIndependentOf(batch))) {
                 return false;
             }
         }
         Marks.reached("a batch joins other batches in flight");
         return true;
+    }
+
+    /**
+     * Returns false for a repeated or relayed batch, because more batches would probably have to be repeated, too. But
+     * entries of transactions may use a relay. Suppose a proxy has a single link: a PREPARE that waited for another batch
+     * would miss the moment in which its key is free, and would starve.
+     */
+    private boolean isOnUsualRoute(Batch batch) {
+        return batch.isInFirstDirectAttempt()
+                || (ofTransactions && batch.isInFirstAttempt() && !batch.hasGivenUpWrite());
     }
 
     /**

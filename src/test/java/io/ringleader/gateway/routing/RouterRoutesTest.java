@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.gateway.BatchResult;
 import io.ringleader.gateway.BatchResult.Status;
 import io.ringleader.gateway.Servers;
+import io.ringleader.node.Bank;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.ring.Ring;
@@ -106,6 +107,29 @@ class RouterRoutesTest extends RouterHarness {
         assertThat(next.node()).isEqualTo(missed.node());
         assertThat(next.via()).isZero();
         side.answer(next, Result.STORED);
+    }
+
+    private void sendRelayedTransaction() {
+        side.router.useChannels(() -> true);
+        takeADetourTo(missTheLeader().node());
+        client.says(Bank.transaction("delete " + side.key(0, 1)) + "\r\n");
+        assertThat(side.next().via()).isNotZero();
+    }
+
+    @Test
+    void aTransactionDoesNotWaitForTheRelayedTransactionOfAnotherClient() {
+        sendRelayedTransaction();
+        side.client().says(Bank.transaction("delete " + side.key(0, 2)) + "\r\n");
+        assertThat(side.asked).hasSize(1);
+    }
+
+    @Test
+    void noTransactionPassesARelayedTransactionWhoseClientHasGivenUp() {
+        sendRelayedTransaction();
+        side.world.runMillis(420); // an earlier end of the input is only a half-close
+        client.endsInput();
+        side.client().says(Bank.transaction("delete " + side.key(0, 2)) + "\r\n");
+        assertThat(side.asked).isEmpty();
     }
 
     @Test
