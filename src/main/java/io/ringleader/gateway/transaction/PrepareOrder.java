@@ -34,6 +34,9 @@ final class PrepareOrder {
     /** Whether an attempt has locked some keys in vain. Until then, the order would gain nothing. */
     private boolean hasLockedInVain;
 
+    /** Whether the last attempt has met a lock. */
+    private boolean wasBusy;
+
     PrepareOrder(TransactionPlan plan) {
         this.plan = plan;
     }
@@ -42,7 +45,8 @@ final class PrepareOrder {
     void onDead(TransactionAttempt dead, boolean wasTooSlow, long voteWaitNanos) {
         dead.busy().forEach(contended::set);
         slow = wasTooSlow && dead.refusedKey() == null ? dead.late(voteWaitNanos) : NONE;
-        hasLockedInVain |= dead.hasLocked() && dead.busy().findAny().isPresent();
+        wasBusy = dead.busy().findAny().isPresent();
+        hasLockedInVain |= dead.hasLocked() && wasBusy;
         attempt++;
     }
 
@@ -78,9 +82,14 @@ final class PrepareOrder {
      * immediately. Next come the participants that do not answer now. If they came last, the keys of all other
      * participants would stay locked while the coordinator waits. For the same reason, the participants with contended
      * keys follow.
+     *
+     * <p>A contended participant keeps its place even if it stores the name. Otherwise two rivals would ask in opposite
+     * orders, and each rival would hold the key that the other rival needs.
      */
     private List<int[]> oneByOne(int[] silent) {
-        IntStream name = IntStream.of(plan.nameIn()).filter(partition -> partition != TransactionPlan.NO_NAME);
+        IntStream name = IntStream.of(plan.nameIn())
+                .filter(partition -> partition != TransactionPlan.NO_NAME)
+                .filter(partition -> !contended.get(partition) || !wasBusy || silent.length > 0);
         return Stream.of(name, Arrays.stream(silent), contended.stream(), Arrays.stream(plan.partitions()))
                 .flatMapToInt(each -> each)
                 .distinct()

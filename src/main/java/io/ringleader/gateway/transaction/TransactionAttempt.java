@@ -292,7 +292,7 @@ final class TransactionAttempt implements ResultHandler {
             }
             return;
         }
-        if (answered == Op.PREPARE && result.vote() == Vote.BUSY && mayAskAgain(i)) {
+        if (answered == Op.PREPARE && result.vote() == Vote.BUSY && mayAskAgain()) {
             askAgain(i);
             return;
         }
@@ -303,23 +303,15 @@ final class TransactionAttempt implements ResultHandler {
         vote(i, result.vote(), result.part());
     }
 
-    /**
-     * An attempt that has passed a higher partition asks twice as long. Suppose two transactions ask in opposite
-     * orders, because each begins with its name: otherwise both would give up at the same moment, again and again.
-     */
-    private boolean hasRepeatsLeft(int busy) {
-        int factor =
-                IntStream.range(0, partitions.length).anyMatch(i -> prepareSent[i] && partitions[i] > partitions[busy])
-                        ? 2
-                        : 1;
+    private boolean hasRepeatsLeft() {
         long waitedNanos = coordinator.nowNanos() - lastResultNanos;
-        return repeats < factor * REPEATS || waitedNanos < slowestRoundTripNanos * factor * REPEATED_ROUND_TRIPS;
+        return repeats < REPEATS || waitedNanos < slowestRoundTripNanos * REPEATED_ROUND_TRIPS;
     }
 
-    private boolean mayAskAgain(int busy) {
+    private boolean mayAskAgain() {
         return told == Outcome.OPEN
                 && order.size() > 1
-                && hasRepeatsLeft(busy)
+                && hasRepeatsLeft()
                 && hasLocked()
                 && coordinator.mayKeepLocks(this);
     }

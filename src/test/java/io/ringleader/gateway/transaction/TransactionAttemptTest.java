@@ -222,22 +222,37 @@ class TransactionAttemptTest {
         assertThat(side.asked).anyMatch(each -> each.request().write() && each.op() == Op.ABORT);
     }
 
+    /** Partition 1 stores the name, and votes once like this. Partition 0 is busy. */
+    private void loseWithNameInHigherPartition(byte onName) {
+        client.says(Bank.transaction("once " + side.key(1, 1) + " 0", "replace " + side.key(0, 1) + " 0 0 1\r\nx")
+                + "\r\n");
+        for (byte vote : new byte[] {onName, Vote.YES, Vote.YES}) {
+            answer(Op.PREPARE, Vote.BUSY, vote);
+            if (vote == Vote.YES) {
+                answer(Op.ABORT, Vote.GONE);
+            }
+            side.world.runMillis(LONGEST_PAUSE_MILLIS / 4);
+        }
+    }
+
     @Test
-    void anOldTransactionThatHoldsAHigherPartitionGivesUpLast() {
-        client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
-        for (int attempt = 1; attempt <= 3; attempt++) {
-            side.world.runMillis(10);
-            answer(Op.PREPARE, Vote.YES, Vote.BUSY);
-            answer(Op.ABORT, Vote.GONE);
-        }
-        side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
+    void aNameInACalmPartitionIsLockedFirst() {
+        loseWithNameInHigherPartition(Vote.YES);
+        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(1);
+    }
+
+    @Test
+    void contendedPartitionsAreAskedInAscendingOrderDespiteAName() {
+        loseWithNameInHigherPartition(Vote.BUSY);
+        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(0);
+    }
+
+    @Test
+    void aContendedPartitionCannotRefuseATransactionWhoseNameWasNotChecked() {
+        loseWithNameInHigherPartition(Vote.BUSY);
+        answer(Op.PREPARE, Vote.NO);
         side.world.runMillis(LONGEST_PAUSE_MILLIS);
-        answer(Op.PREPARE, Vote.YES);
-        for (int i = 0; i < 5; i++) {
-            side.world.runMillis(LONGEST_PAUSE_MILLIS);
-            answer(Op.PREPARE, Vote.BUSY);
-        }
-        answer(Op.PREPARE, Vote.YES);
+        side.answerAll(each -> side.vote(each, each.request().partition() == 1 ? Vote.DONE : Vote.NO));
         assertThat(client.heard()).isEqualTo("STORED\r\n");
     }
 
