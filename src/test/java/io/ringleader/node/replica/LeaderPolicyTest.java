@@ -41,7 +41,8 @@ class LeaderPolicyTest {
             LEADING   | an entry waits; its election has taken 1 T                  | 6 T    | STEP_DOWN
             LEADING   | an entry waits; its election has taken 4 T                  | 16 T   | STEP_DOWN
             LEADING   | an entry waits; its election has taken 9 T                  | 20 T   | STEP_DOWN
-            LEADING   | an entry waits; its election has taken 4 T; long ago        | 16 T   | STEP_DOWN
+            LEADING   | an entry waits; its election has taken 4 T; slow commits    | 16 T   | STEP_DOWN
+            LEADING   | an entry waits; its election has taken 4 T; fast commits    | 6 T    | STEP_DOWN
             LEADING   | only its disk lacks an entry; its election has taken 4 T    | 6 T    | STEP_DOWN
             LEADING   | an entry waits; the other voters are behind                 | 20 T   | STEP_DOWN
             LEADING   | an entry waits; a disk is slow                              | 80 T   | STEP_DOWN
@@ -64,7 +65,8 @@ class LeaderPolicyTest {
             "its election has taken 1 T",
             "its election has taken 4 T",
             "its election has taken 9 T",
-            "long ago",
+            "slow commits",
+            "fast commits",
             "only its disk lacks an entry",
             "it has stepped down before without a commit",
             "the other voters are behind",
@@ -126,7 +128,11 @@ class LeaderPolicyTest {
         }
         boolean leads = state == State.LEADING || state == State.PROVING;
         policy.onRoleChange(leads, nowNanos);
-        nowNanos += facts.contains("long ago") ? 100 * T : 0;
+        for (int index = 1; index < 10 && facts.stream().anyMatch(fact -> fact.endsWith(" commits")); index++) {
+            policy.onStored(index, nowNanos);
+            // Even in a slow network, one acknowledgement can follow directly behind another.
+            nowNanos += facts.contains("slow commits") && index % 2 == 1 ? 4 * T : T / 10;
+        }
         if (state == State.VOTING || facts.contains("its vote has taken 1 T")) {
             policy.onVote();
         }
