@@ -362,14 +362,11 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         expect(transaction.claim.bytes() > 0, "a transaction begins only when it has its memory");
         TransactionId id = new TransactionId(settings.self, router.incarnation.current(), ++lastNumber);
         long takenBytes = transaction.plan.bytes() + OWN_BYTES;
+        long nowNanos = clock.monotonicNanos();
+        List<int[]> order = transaction.order.next(
+                router.status::isSilent, nowNanos < crowdedUntilNanos, transaction.rivalry.mayTimeOut(nowNanos));
         transaction.attempt = new TransactionAttempt(
-                id,
-                transaction.plan,
-                takenBytes,
-                transaction.order.next(router.status::isSilent, clock.monotonicNanos() < crowdedUntilNanos),
-                this,
-                () -> conclude(transaction, id),
-                clock.monotonicNanos());
+                id, transaction.plan, takenBytes, order, this, () -> conclude(transaction, id), nowNanos);
         unfinished.put(id.number(), transaction.attempt);
         for (int partition : transaction.attempt.partitions()) {
             unfinishedIn.get(partition).add(id.number());

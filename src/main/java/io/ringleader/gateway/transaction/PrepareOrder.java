@@ -54,8 +54,9 @@ final class PrepareOrder {
      * Returns groups of partitions. The attempt asks one group after the other, and no partition twice.
      *
      * @param isCrowded whether a transaction of this gateway has recently had to insist on its turn
+     * @param mayTimeOut whether few attempts are left. Then each attempt checks the name, so that an error can say "not applied"
      */
-    List<int[]> next(IntPredicate isSilent, boolean isCrowded) {
+    List<int[]> next(IntPredicate isSilent, boolean isCrowded, boolean mayTimeOut) {
         int[] partitions = plan.partitions();
         if (partitions.length == 1) {
             return List.of(partitions);
@@ -64,7 +65,8 @@ final class PrepareOrder {
             return List.of(slow, partitions);
         }
         int[] silent = Arrays.stream(partitions).filter(isSilent).toArray();
-        return silent.length > 0 || isOrderly(isCrowded) ? oneByOne(silent) : List.of(partitions);
+        boolean isCompeting = wasBusy && silent.length == 0 && !mayTimeOut;
+        return silent.length > 0 || isOrderly(isCrowded) ? oneByOne(silent, isCompeting) : List.of(partitions);
     }
 
     /**
@@ -83,13 +85,13 @@ final class PrepareOrder {
      * participants would stay locked while the coordinator waits. For the same reason, the participants with contended
      * keys follow.
      *
-     * <p>A contended participant keeps its place even if it stores the name. Otherwise two rivals would ask in opposite
-     * orders, and each rival would hold the key that the other rival needs.
+     * @param isCompeting whether a contended participant keeps its place even if it stores the name. Otherwise two rivals
+     *     would often ask in opposite orders, and each rival would hold the key that the other rival needs
      */
-    private List<int[]> oneByOne(int[] silent) {
+    private List<int[]> oneByOne(int[] silent, boolean isCompeting) {
         IntStream name = IntStream.of(plan.nameIn())
                 .filter(partition -> partition != TransactionPlan.NO_NAME)
-                .filter(partition -> !contended.get(partition) || !wasBusy || silent.length > 0);
+                .filter(partition -> !(isCompeting && contended.get(partition)));
         return Stream.of(name, Arrays.stream(silent), contended.stream(), Arrays.stream(plan.partitions()))
                 .flatMapToInt(each -> each)
                 .distinct()

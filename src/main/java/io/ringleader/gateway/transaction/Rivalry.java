@@ -30,6 +30,7 @@ final class Rivalry {
     private static final double RECHECK_MAX = 0.1;
     private static final double TURN_MAX = 0.2;
     private static final double OLD = 0.3;
+    private static final double LAST_ATTEMPTS = 0.6;
     private static final double OLDEST = 0.8;
     private static final double ROUND_MAX = 0.02;
 
@@ -98,6 +99,11 @@ final class Rivalry {
 
     boolean isOld(long nowNanos) {
         return nowNanos - beganNanos >= OLD * timeoutNanos;
+    }
+
+    /** Returns whether only a few attempts may be left, because a {@link Recheck} comes before each attempt. */
+    boolean mayTimeOut(long nowNanos) {
+        return nowNanos - beganNanos >= LAST_ATTEMPTS * timeoutNanos;
     }
 
     /** Returns how long the transaction waits for a {@link Recheck}. */

@@ -292,7 +292,7 @@ final class TransactionAttempt implements ResultHandler {
             }
             return;
         }
-        if (answered == Op.PREPARE && result.vote() == Vote.BUSY && mayAskAgain()) {
+        if (answered == Op.PREPARE && result.vote() == Vote.BUSY && mayAskAgain(i)) {
             askAgain(i);
             return;
         }
@@ -303,15 +303,23 @@ final class TransactionAttempt implements ResultHandler {
         vote(i, result.vote(), result.part());
     }
 
-    private boolean hasRepeatsLeft() {
+    /**
+     * An attempt that has passed a higher partition asks twice as long. Suppose two transactions ask in opposite
+     * orders, because each begins with its name: otherwise both would give up at the same moment, again and again.
+     */
+    private boolean hasRepeatsLeft(int busy) {
+        int factor =
+                IntStream.range(0, partitions.length).anyMatch(i -> prepareSent[i] && partitions[i] > partitions[busy])
+                        ? 2
+                        : 1;
         long waitedNanos = coordinator.nowNanos() - lastResultNanos;
-        return repeats < REPEATS || waitedNanos < slowestRoundTripNanos * REPEATED_ROUND_TRIPS;
+        return repeats < factor * REPEATS || waitedNanos < slowestRoundTripNanos * factor * REPEATED_ROUND_TRIPS;
     }
 
-    private boolean mayAskAgain() {
+    private boolean mayAskAgain(int busy) {
         return told == Outcome.OPEN
                 && order.size() > 1
-                && hasRepeatsLeft()
+                && hasRepeatsLeft(busy)
                 && hasLocked()
                 && coordinator.mayKeepLocks(this);
     }

@@ -222,6 +222,35 @@ class TransactionAttemptTest {
         assertThat(side.asked).anyMatch(each -> each.request().write() && each.op() == Op.ABORT);
     }
 
+    private void holdHigherPartitionAndMeetLocks(int times) {
+        client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            side.world.runMillis(10);
+            answer(Op.PREPARE, Vote.YES, Vote.BUSY);
+            answer(Op.ABORT, Vote.GONE);
+        }
+        side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
+        side.world.runMillis(LONGEST_PAUSE_MILLIS);
+        answer(Op.PREPARE, Vote.YES);
+        for (int i = 0; i < times; i++) {
+            side.world.runMillis(LONGEST_PAUSE_MILLIS * 3 / 4);
+            answer(Op.PREPARE, Vote.BUSY);
+        }
+    }
+
+    @Test
+    void anOldTransactionThatHoldsAHigherPartitionGivesUpInTheEnd() {
+        holdHigherPartitionAndMeetLocks(9);
+        assertThat(side.asked).anyMatch(each -> each.request().write() && each.op() == Op.ABORT);
+    }
+
+    @Test
+    void anOldTransactionThatHoldsAHigherPartitionGivesUpLast() {
+        holdHigherPartitionAndMeetLocks(5);
+        answer(Op.PREPARE, Vote.YES);
+        assertThat(client.heard()).isEqualTo("STORED\r\n");
+    }
+
     /** Partition 1 stores the name, and votes once like this. Partition 0 is busy. */
     private void loseWithNameInHigherPartition(byte onName) {
         client.says(Bank.transaction("once " + side.key(1, 1) + " 0", "replace " + side.key(0, 1) + " 0 0 1\r\nx")
@@ -245,6 +274,15 @@ class TransactionAttemptTest {
     void contendedPartitionsAreAskedInAscendingOrderDespiteAName() {
         loseWithNameInHigherPartition(Vote.BUSY);
         assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(0);
+    }
+
+    @Test
+    void aNameIsCheckedBeforeTheTimeIsUpEvenIfAnotherKeyStaysLocked() {
+        loseWithNameInHigherPartition(Vote.BUSY);
+        answer(Op.PREPARE, Vote.BUSY);
+        side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS * 3 / 5);
+        side.world.runMillis(LONGEST_PAUSE_MILLIS);
+        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(1);
     }
 
     @Test
