@@ -12,6 +12,8 @@ import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.TransactionId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -130,6 +132,19 @@ final class PartitionQueue {
         long used = batch.keptIncarnation == 0 ? incarnation : batch.keptIncarnation;
         CommandBatch.identify(batch.bytes, channelId, used, sequence, batch.commandCount());
         CommandBatch.wallClock(batch.bytes, wallMillis);
+        if (ofTransactions && isAudited()) {
+            auditIncarnation(batch.commands(), used);
+        }
+    }
+
+    /** {@link #keepIncarnation} explains how a transaction could otherwise commit in only some partitions. */
+    private static void auditIncarnation(CommandReader entry, long incarnation) {
+        while (entry.next()) {
+            if (entry.op() == Op.PREPARE || entry.op() == Op.RUN) {
+                TransactionId id = TransactionId.read(entry.buffer(), entry.valueOffset());
+                require(id.incarnation() == incarnation, "a PREPARE and its batch have the same incarnation");
+            }
+        }
     }
 
     /**
