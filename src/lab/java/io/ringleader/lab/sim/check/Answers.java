@@ -233,7 +233,8 @@ public final class Answers {
                 acknowledged++;
             } else if (!asked.command.startsWith("backup") && !isSentToNodes(asked, error)) {
                 mayBeClosed = true;
-                if (!exceedsLimit(asked, error) && (isPromised || !isUnavailable(asked.command, error))) {
+                if (!exceedsLimit(asked, error)
+                        && (isPromised || !(isUnavailable(asked.command, error) || isReplaced(asked, error)))) {
                     throw failure(
                             isPromised ? "A command fails on an ordinary day" : "An error has no reason", asked, error);
                 }
@@ -282,6 +283,13 @@ public final class Answers {
                     || (isProxy && PROXY_NOT_READY.matcher(error).lookingAt())
                     || error.startsWith("this node serves nothing now")
                     || (error.equals("this node is stopping") && command.startsWith("version"));
+        }
+
+        /** See docs/monitoring.md. The error is right only if this node has really had a second process. */
+        private boolean isReplaced(Asked asked, String error) {
+            return asked.command.startsWith("version")
+                    && error.startsWith("another process runs this node now")
+                    && troublesOf(asked).stream().anyMatch(each -> each.isSecondProcessOf(node));
         }
 
         /**

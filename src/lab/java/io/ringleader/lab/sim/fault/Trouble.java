@@ -32,6 +32,10 @@ public final class Trouble {
         return hit.fault().is(trait);
     }
 
+    public boolean isSecondProcessOf(int node) {
+        return state.equals(Scene.SECOND_PROCESS) && nodes.contains(node);
+    }
+
     @Override
     public String toString() {
         return hit.fault().name() + " " + nodes;
