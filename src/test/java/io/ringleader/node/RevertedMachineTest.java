@@ -2,6 +2,8 @@ package io.ringleader.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.TextClient;
@@ -335,6 +337,55 @@ class RevertedMachineTest {
         cluster.putAway(2);
         takeSnapshot(cluster);
         revertAndRequireWrites();
+    }
+
+    @Test
+    void theOnlyReplicaDoesNotTrustTheFirstRingOfANodeThatHasMissedAChange() {
+        cluster = OneThreadCluster.running(16, options -> {
+            options.replicas = 1;
+            options.partitions = 1;
+        });
+        int reverted = cluster.leaderOf(0);
+        int stale = reverted % 3 + 1;
+        int current = stale % 3 + 1;
+        cluster.set(reverted, "key", "old");
+        snapshot = cluster.disk(reverted).copy(1);
+        ClusterConfig firstFile = cluster.file(cluster.ring());
+        cluster.set(reverted, "key", "new");
+        cluster.runMillis(12_000);
+        cluster.kill(stale);
+        assertThat(cluster.order(current, cluster.ring().withVersion(2).withNodes(1, List.of(cluster.member(current)))))
+                .isEqualTo("STORED");
+        cluster.runMillis(10_000);
+        cluster.kill(current);
+        cluster.kill(reverted);
+        cluster.replaceDisk(reverted, snapshot);
+        for (int node : List.of(stale, reverted)) {
+            cluster.configure(node, firstFile);
+            cluster.start(node);
+        }
+        cluster.runMillis(5_000);
+
+        assertThat(cluster.client(reverted).ask("get key")).startsWith("SERVER_ERROR");
+        cluster.start(current);
+        cluster.runMillis(5_000);
+        assertThat(cluster.client(reverted).value("key")).isEqualTo("new");
+    }
+
+    @Test
+    void theOnlyReplicaNeedsOnlyTheNodeThatStoresTheFirstRing() {
+        takeSnapshot(OneThreadCluster.running(17, options -> options.replicas = 1));
+        int keeper = cluster.leaderOf(ClusterRecord.PARTITION);
+        assertThat(keeper).isIn(1, 2);
+        cluster.kill(3 - keeper);
+        String key = cluster.keyOf(cluster.ledBy(3).get(0), 0);
+        cluster.set(keeper, key, "lost");
+        cluster.runMillis(1_500);
+        revert();
+        cluster.start(3);
+        cluster.runMillis(5_000);
+
+        assertThat(cluster.client(keeper).ask("get " + key)).isEqualTo("END");
     }
 
     @Test

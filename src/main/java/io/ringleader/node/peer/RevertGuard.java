@@ -3,6 +3,7 @@ package io.ringleader.node.peer;
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.RingRecord;
 import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Clock;
@@ -232,7 +233,14 @@ public final class RevertGuard {
             holders.addAll(directory.book.entries().keySet());
         }
         holders.removeIf(node -> node == self || directory.peers.isReached(node));
-        return ring.version() == 1 ? Set.of() : holders;
+        return hasNeverChanged(ring, self) ? Set.of() : holders;
+    }
+
+    /** Only a node that stores the ring can confirm this, because all other nodes may have been down during a change. */
+    private boolean hasNeverChanged(RingRecord ring, int self) {
+        return ring.version() == 1
+                && ring.ring().replicas(ClusterRecord.PARTITION).stream()
+                        .allMatch(node -> node != self && directory.peers.isReached(node));
     }
 
     private static boolean isOnlyServer(PartitionGroup group) {
