@@ -54,7 +54,7 @@ final class PrepareOrder {
      * Returns groups of partitions. The attempt asks one group after the other, and no partition twice.
      *
      * @param isCrowded whether a transaction of this gateway has recently had to insist on its turn
-     * @param mayTimeOut whether few attempts are left. Then each attempt checks the name, so that an error can say "not applied"
+     * @param mayTimeOut whether few attempts are left. Then the name does not wait for contended keys, so that an error can say "not applied"
      */
     List<int[]> next(IntPredicate isSilent, boolean isCrowded, boolean mayTimeOut) {
         int[] partitions = plan.partitions();

@@ -101,7 +101,7 @@ final class Rivalry {
         return nowNanos - beganNanos >= OLD * timeoutNanos;
     }
 
-    /** Returns whether only a few attempts may be left, because a {@link Recheck} comes before each attempt. */
+    /** Returns whether only a few attempts may be left. The {@link Recheck} before each attempt can take a tenth of the timeout. */
     boolean mayTimeOut(long nowNanos) {
         return nowNanos - beganNanos >= LAST_ATTEMPTS * timeoutNanos;
     }

@@ -285,7 +285,7 @@ public final class Answers {
                     || (error.equals("this node is stopping") && command.startsWith("version"));
         }
 
-        /** See docs/monitoring.md. The error is right only if this node has really had a second process. */
+        /** See docs/monitoring.md. The error is right only if this node has recently had a second process. */
         private boolean isReplaced(Asked asked, String error) {
             return asked.command.startsWith("version")
                     && error.startsWith("another process runs this node now")
