@@ -35,8 +35,12 @@ final class OldLocks {
         }
         untilNanos = nowNanos + timeoutNanos;
         sinceNanos[partition] = Math.min(sinceNanos[partition], watchedSinceNanos);
+        // The first tries do not show how long another try takes: a restarted leader may have applied its log
+        // meanwhile.
+        long tookNanos = batch.attemptAgeNanos(nowNanos);
+        long tryNanos = nowNanos - tookNanos < sinceNanos[partition] ? 0 : tookNanos;
         // A write that timed out during another try would have an unknown outcome.
-        long neededNanos = 2 * (PAUSE_NANOS + batch.attemptAgeNanos(nowNanos)) + timeoutNanos / 20;
+        long neededNanos = 2 * (PAUSE_NANOS + tryNanos) + timeoutNanos / 20;
         boolean hasTime = nowNanos + neededNanos < batch.askedNanos() + timeoutNanos;
         return hasTime && nowNanos - sinceNanos[partition] < timeoutNanos / 2;
     }

@@ -55,4 +55,9 @@ abstract class RouterHarness extends SessionHarness {
     static long sequence(Asked asked) {
         return CommandBatch.sequence(asked.request().bytes(), 0);
     }
+
+    Asked awaitNext() {
+        assertThat(side.world.runUntil(() -> !side.asked.isEmpty(), 500)).isTrue();
+        return side.next();
+    }
 }

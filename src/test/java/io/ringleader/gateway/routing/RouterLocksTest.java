@@ -262,6 +262,32 @@ class RouterLocksTest extends RouterHarness {
         assertThat(client.heard()).contains("not applied: a transaction that cannot end");
     }
 
+    /** Returns the next try of a write whose first refusal was slow, and came about 900 ms before the timeout. */
+    private Asked tryAfterSlowRefusal() {
+        set(key);
+        answerAttempts(ClientSide.COMMAND_TIMEOUT_MILLIS - 1_400, asked -> side.fail(asked, BatchResult.Status.BUSY));
+        refuseSlowly(awaitNext());
+        assertThat(client.heard()).isEmpty();
+        return awaitNext();
+    }
+
+    private void refuseSlowly(Asked asked) {
+        side.world.runMillis(450);
+        side.answer(asked, Result.LOCKED);
+    }
+
+    @Test
+    void aWriteWaitsForAnOldLockEvenIfTheLeaderFirstHadToApplyItsLog() {
+        side.answer(tryAfterSlowRefusal(), Result.NOT_STORED);
+        assertThat(client.heard()).isEqualTo("NOT_STORED\r\n");
+    }
+
+    @Test
+    void aWriteFailsInItsTimeIfEachRefusalIsSlow() {
+        refuseSlowly(tryAfterSlowRefusal());
+        assertThat(client.heard()).contains("not applied: a transaction that cannot end");
+    }
+
     @Test
     void aWriteThatMeetsAnOldLockLateFailsInItsTime() {
         set(key);

@@ -44,11 +44,6 @@ class RouterRoutesTest extends RouterHarness {
         return teller;
     }
 
-    private Asked awaitNext() {
-        assertThat(side.world.runUntil(() -> !side.asked.isEmpty(), 500)).isTrue();
-        return side.next();
-    }
-
     @Test
     void anUnreachableLeaderIsAskedThroughAnotherNode() {
         Asked first = missTheLeader();
