@@ -375,6 +375,7 @@ public final class Simulation {
         clients.forEach(Clients::stop);
         scene.operators().correctAddresses();
         stopClients();
+        scene.operators().awaitLateRings();
         scene.operators().putAwayUnaware();
         cluster.awaitLeaders().awaitPlacement();
         scene.operators().renewFilesOfLostRings();

@@ -23,6 +23,9 @@ public final class Operators {
     private static final long ASK_AGAIN_MILLIS = 300;
     private static final int TIMES_ASKED = 6;
     private static final long CORRECTED_MILLIS = 20_000;
+    /** Within this time, a node notices that its disk has space again. */
+    private static final long ADOPTED_MILLIS = 1_500;
+
     private static final int FILES_FORGOTTEN_ONE_IN = 4;
     private static final int PUT_AWAY_ONE_IN = 30;
 
@@ -187,6 +190,13 @@ public final class Operators {
                 scene.start(node);
                 cluster.awaitLeaders().awaitPlacement();
             }
+        }
+    }
+
+    /** Gives healed nodes the time to adopt a committed ring. Otherwise replicas would begin to move during the checks at rest. */
+    public void awaitLateRings() {
+        if (possible.stream().anyMatch(ring -> ring.version() > cluster.ring().version())) {
+            cluster.runMillis(ADOPTED_MILLIS);
         }
     }
 
