@@ -339,21 +339,32 @@ class RevertedMachineTest {
         revertAndRequireWrites();
     }
 
-    @Test
-    void theOnlyReplicaDoesNotTrustTheFirstRingOfANodeThatHasMissedAChange() {
+    /** If the partition has moved to a new node, only the file of the reverted node names that node. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theOnlyReplicaDoesNotTrustTheFirstRingOfANodeThatHasMissedAChange(boolean movesToNewNode) {
         cluster = OneThreadCluster.running(16, options -> {
+            options.nodes = movesToNewNode ? 2 : 3;
+            options.spares = 1;
             options.replicas = 1;
             options.partitions = 1;
         });
         int reverted = cluster.leaderOf(0);
-        int stale = reverted % 3 + 1;
-        int current = stale % 3 + 1;
+        int stale = reverted == 1 ? 2 : 1;
+        int current = reverted == 3 ? 2 : 3;
         cluster.set(reverted, "key", "old");
         snapshot = cluster.disk(reverted).copy(1);
         ClusterConfig firstFile = cluster.file(cluster.ring());
         cluster.set(reverted, "key", "new");
         cluster.runMillis(12_000);
         cluster.kill(stale);
+        List<RingRecord.Member> all = List.of(cluster.member(1), cluster.member(2), cluster.member(3));
+        ClusterConfig grownFile = cluster.file(cluster.ring().withVersion(2).withNodes(1, all));
+        if (movesToNewNode) {
+            cluster.use(current, grownFile);
+            cluster.start(current);
+            cluster.runMillis(1_000);
+        }
         assertThat(cluster.order(current, cluster.ring().withVersion(2).withNodes(1, List.of(cluster.member(current)))))
                 .isEqualTo("STORED");
         cluster.runMillis(10_000);
@@ -361,7 +372,7 @@ class RevertedMachineTest {
         cluster.kill(reverted);
         cluster.replaceDisk(reverted, snapshot);
         for (int node : List.of(stale, reverted)) {
-            cluster.configure(node, firstFile);
+            cluster.configure(node, movesToNewNode && node == reverted ? grownFile : firstFile);
             cluster.start(node);
         }
         cluster.runMillis(5_000);

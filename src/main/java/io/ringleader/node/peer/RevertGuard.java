@@ -225,18 +225,22 @@ public final class RevertGuard {
     /**
      * Returns the nodes that this node does not reach, and that may have other voters. Suppose the ring has just gone from three replicas to
      * one, and this node is cut off: the other nodes still have the partition, with all its writes. If the ring has changed
-     * since the reverted state, even a node that has left the ring may still have the partition.
+     * since the reverted state, even a node that has left the ring may still have the partition. No node has left the
+     * first ring, so a known node outside that ring may belong to a newer ring.
      */
     private Set<Integer> unheardNodes(RingRecord ring, int self) {
         Set<Integer> holders = new TreeSet<>(ring.nodeIds());
-        if (!hasNoticedFirst || !startRing.equals(ring)) {
+        if (!hasNoticedFirst || !startRing.equals(ring) || ring.version() == 1) {
             holders.addAll(directory.book.entries().keySet());
         }
         holders.removeIf(node -> node == self || directory.peers.isReached(node));
         return hasNeverChanged(ring, self) ? Set.of() : holders;
     }
 
-    /** Only a node that stores the ring can confirm this, because all other nodes may have been down during a change. */
+    /**
+     * Only the node that stores the ring knows that the ring has never changed, because other nodes may have been down during a
+     * change. This node does not count, because it has forgotten its latest entries.
+     */
     private boolean hasNeverChanged(RingRecord ring, int self) {
         return ring.version() == 1
                 && ring.ring().replicas(ClusterRecord.PARTITION).stream()
