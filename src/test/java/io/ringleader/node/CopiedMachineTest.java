@@ -7,6 +7,7 @@ import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SecondProcess;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,29 @@ class CopiedMachineTest {
         }
         cluster.start(3);
         assertThat(cluster.client(3).ask("get order")).contains("paid");
+    }
+
+    /** The directory has the addresses of the real nodes, but no ring with which the copy could compare its file. */
+    @Test
+    void aCopyOfANodeThatHasNotJoinedYetNeverReachesTheRealCluster() {
+        List<RingRecord.Member> members =
+                IntStream.rangeClosed(1, 5).mapToObj(cluster::member).toList();
+        RingRecord grown = cluster.ring().withVersion(3).withNodes(3, members);
+        cluster.nodes().forEach(cluster::kill);
+        for (int added : List.of(4, 5)) {
+            cluster.use(added, cluster.file(grown));
+            cluster.start(added);
+        }
+        cluster.runMillis(2_000);
+        cluster.kill(4);
+        List.of(1, 2, 3).forEach(cluster::start);
+        List<RingRecord.Member> forTests = IntStream.rangeClosed(1, 5)
+                .mapToObj(id -> cluster.options().member(id, 1))
+                .toList();
+        SecondProcess copy =
+                SecondProcess.withFile(cluster, 4, cluster.disk(4).copy(1), cluster.file(grown.withNodes(3, forTests)));
+        cluster.runMillis(10_000);
+        assertThat(copy.client().ask("flush_all")).startsWith("SERVER_ERROR");
     }
 
     @Test

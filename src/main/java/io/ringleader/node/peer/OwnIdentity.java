@@ -38,6 +38,14 @@ public final class OwnIdentity {
         ids = new ProcessIds(env.random().nextLong() | 1, kept.directory().orElseGet(entry::logId));
     }
 
+    /**
+     * Returns whether the directory comes from another address, and has no ring yet. Without a ring, this process cannot
+     * notice that it is a {@linkplain #actsAsCopy copy}, so it must forget the other nodes.
+     */
+    boolean hasMovedBeforeJoining(NodesFile kept) {
+        return entry.inForce().isEmpty() && kept.addresses().stream().noneMatch(this::isOwn);
+    }
+
     private boolean isOwn(NodesFile.Address kept) {
         return kept.node() == self && HostPort.of(kept.hostPort()).toDial().equals(address());
     }

@@ -85,7 +85,11 @@ public final class PeerDirectory {
                             + " If all nodes have moved, use \"ringleader apply\".",
                     config.ringConfig().moveAdvice(entry.ring()));
         }
+        boolean forgetsOthers = identity.hasMovedBeforeJoining(kept);
         for (NodesFile.Address each : kept.addresses()) {
+            if (forgetsOthers && each.node() != self) {
+                continue;
+            }
             Optional<HostPort> address =
                     isCopy ? config.node(each.node()).map(NodeConfig::peer) : Optional.of(HostPort.of(each.hostPort()));
             address.ifPresent(at -> book.learn(each.node(), new AddressBook.Entry(each.incarnation(), at.toDial())));
