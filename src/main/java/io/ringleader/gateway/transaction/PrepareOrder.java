@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 /** Decides in which order the attempts of one transaction ask their participants. Usually they ask all at once. */
 final class PrepareOrder {
     /**
-     * From this attempt on, the coordinator asks one participant after the other, in ascending order of the partitions.
+     * From this attempt on, the coordinator asks the lowest contended partition before the other participants.
      * Suppose two transactions need the same keys in two partitions. If each transaction locks one of the keys, neither
-     * gets both, and both have to try again. In ascending order, both transactions need the same key first, and only
+     * gets both, and both have to try again. In this order, both transactions need the same key first, and only
      * the transaction that gets this key goes on to the other key.
      */
     private static final int ORDERLY_FROM = 4;
@@ -65,33 +65,48 @@ final class PrepareOrder {
             return List.of(slow, partitions);
         }
         int[] silent = Arrays.stream(partitions).filter(isSilent).toArray();
-        boolean isCompeting = wasBusy && silent.length == 0 && !mayTimeOut;
-        return silent.length > 0 || isOrderly(isCrowded) ? oneByOne(silent, isCompeting) : List.of(partitions);
+        if (silent.length > 0) {
+            return silentFirst(silent);
+        }
+        return isOrderly(isCrowded) ? List.of(firstGroup(mayTimeOut), partitions) : List.of(partitions);
     }
 
     /**
-     * In a crowd, a transaction with few participants becomes orderly earlier, because its useless locks would defeat older
-     * rivals. But a transaction that expects versions stays fast, because any commit of a rival would refuse it.
+     * In a crowd, a transaction becomes orderly earlier, because its useless locks would defeat older rivals. But a
+     * transaction that expects versions stays fast, because any commit of a rival would refuse it.
      */
     private boolean isOrderly(boolean isCrowded) {
         int from = Marks.size("first orderly attempt", 1, ORDERLY_FROM);
-        boolean isEarly = isCrowded && plan.versioned.isEmpty() && attempt >= plan.partitions().length;
+        boolean isEarly = isCrowded && plan.versioned.isEmpty();
         return (attempt >= from || isEarly) && (hasLockedInVain || from == 1);
     }
 
     /**
-     * First comes the participant that stores the transaction's name, because its vote can end the transaction
-     * immediately. Next come the participants that do not answer now. If they came last, the keys of all other
-     * participants would stay locked while the coordinator waits. For the same reason, the participants with contended
-     * keys follow.
+     * Returns the partitions that an orderly attempt asks first. All other participants follow at once, so even a wide
+     * transaction needs only two round trips.
      *
-     * @param isCompeting whether a contended participant keeps its place even if it stores the name. Otherwise two rivals
-     *     would often ask in opposite orders, and each rival would hold the key that the other rival needs
+     * <p>The participant that stores the transaction's name usually comes first, too, because its vote can end the transaction.
+     * But while the transaction loses to rivals, a contended participant gets no priority for the name. Otherwise two
+     * rivals would often ask in opposite orders, and each rival would hold the key that the other rival needs.
      */
-    private List<int[]> oneByOne(int[] silent, boolean isCompeting) {
-        IntStream name = IntStream.of(plan.nameIn())
-                .filter(partition -> partition != TransactionPlan.NO_NAME)
-                .filter(partition -> !(isCompeting && contended.get(partition)));
+    private int[] firstGroup(boolean mayTimeOut) {
+        int lowest = contended.isEmpty() ? plan.partitions()[0] : contended.nextSetBit(0);
+        int name = plan.nameIn();
+        if (name == TransactionPlan.NO_NAME) {
+            return new int[] {lowest};
+        } else if (!contended.get(name)) {
+            return new int[] {name, lowest};
+        }
+        return new int[] {wasBusy && !mayTimeOut ? lowest : name};
+    }
+
+    /**
+     * Asks one participant after the other. First comes the participant that stores the transaction's name. Next come the
+     * participants that do not answer now. If they came last, the keys of all other participants would stay locked while the
+     * coordinator waits. For the same reason, the participants with contended keys follow.
+     */
+    private List<int[]> silentFirst(int[] silent) {
+        IntStream name = IntStream.of(plan.nameIn()).filter(partition -> partition != TransactionPlan.NO_NAME);
         return Stream.of(name, Arrays.stream(silent), contended.stream(), Arrays.stream(plan.partitions()))
                 .flatMapToInt(each -> each)
                 .distinct()

@@ -304,14 +304,14 @@ final class TransactionAttempt implements ResultHandler {
     }
 
     /**
-     * An attempt that has passed a higher partition asks twice as long. Suppose two transactions ask in opposite
+     * An attempt that holds locks in a higher partition asks twice as long. Suppose two transactions ask in opposite
      * orders, because each begins with its name: otherwise both would give up at the same moment, again and again.
      */
     private boolean hasRepeatsLeft(int busy) {
-        int factor =
-                IntStream.range(0, partitions.length).anyMatch(i -> prepareSent[i] && partitions[i] > partitions[busy])
-                        ? 2
-                        : 1;
+        int factor = IntStream.range(0, partitions.length)
+                        .anyMatch(i -> ballot.vote(i) == Vote.YES && partitions[i] > partitions[busy])
+                ? 2
+                : 1;
         long waitedNanos = coordinator.nowNanos() - lastResultNanos;
         return repeats < factor * REPEATS || waitedNanos < slowestRoundTripNanos * factor * REPEATED_ROUND_TRIPS;
     }

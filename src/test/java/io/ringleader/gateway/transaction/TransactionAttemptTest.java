@@ -265,9 +265,9 @@ class TransactionAttemptTest {
     }
 
     @Test
-    void aNameInACalmPartitionIsLockedFirst() {
+    void aNameInACalmPartitionIsCheckedBesideTheFirstContendedKey() {
         loseWithNameInHigherPartition(Vote.YES);
-        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(1);
+        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactlyInAnyOrder(0, 1);
     }
 
     @Test

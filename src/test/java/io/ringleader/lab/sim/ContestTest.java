@@ -51,6 +51,19 @@ class ContestTest {
     }
 
     @Test
+    void transactionsOfManyPartitionsDoNotStarveEachOther() {
+        OneThreadCluster wide = OneThreadCluster.forProxies(1, options -> {
+            options.partitions = 16;
+            options.commandTimeoutMillis = 5_000;
+        });
+        wide.proxies().begin(ProxyPlan.usual(3, 100), random, coverage);
+        wide.proxies().awaitLinks();
+        Rivals.Habits habits = new Rivals.Habits(8, 16, List.of(Move.WIDE));
+        new Contest(wide, random, coverage).race(new Rivals(wide, random, coverage, habits));
+        assertSeen(Sight.RIVALS_RACED);
+    }
+
+    @Test
     void leadersDoNotEndTheTransactionsOfAProxyWithASingleLink() {
         cluster.proxies().restartWithSingleLink(PROXY, cluster.followerOf(0));
         cluster.proxies().awaitLinks();

@@ -30,6 +30,8 @@ public final class Rivals extends PausingClients<SimCluster> {
     public enum Move {
         /** Sets two keys without reading them. */
         BLIND,
+        /** Sets all keys without reading them. */
+        WIDE,
         /** Reads two keys, and changes them with {@code cas}. */
         CAS,
         /** Reads two keys, and changes at most one. So it locks a key, but gives no reason to refuse a rival there. */
@@ -92,20 +94,20 @@ public final class Rivals extends PausingClients<SimCluster> {
     }
 
     private void move(TextClient client, Runnable then) {
-        List<String> pair = Draws.some(random, keys, 2);
         Move move = moves.get(random.nextInt(moves.size()));
+        List<String> used = move == Move.WIDE ? keys : Draws.some(random, keys, 2);
         if (move == Move.INTERACTIVE) {
-            interact(client, pair, then);
+            interact(client, used, then);
             return;
         }
-        boolean isBlind = move == Move.BLIND || (move == Move.TWICE && random.nextInt(4) == 0);
-        List<String> changed = move == Move.CHECK ? pair.subList(0, random.nextInt(2)) : pair;
-        read(client, isBlind ? List.of() : pair, then, reads -> {
+        boolean isBlind = move == Move.BLIND || move == Move.WIDE || (move == Move.TWICE && random.nextInt(4) == 0);
+        List<String> changed = move == Move.CHECK ? used.subList(0, random.nextInt(2)) : used;
+        read(client, isBlind ? List.of() : used, then, reads -> {
             Transaction transaction = history.begin(reads, changed);
             String value = Integer.toString(transaction.number);
             StringBuilder parts = new StringBuilder();
-            for (int i = 0; i < pair.size(); i++) {
-                parts.append(isBlind ? TextClient.set(pair.get(i), 0, value) : part(reads.get(i), changed, value));
+            for (int i = 0; i < used.size(); i++) {
+                parts.append(isBlind ? TextClient.set(used.get(i), 0, value) : part(reads.get(i), changed, value));
                 parts.append("\r\n");
             }
             if (move == Move.TWICE) {
