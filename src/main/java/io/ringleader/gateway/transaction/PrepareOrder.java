@@ -86,18 +86,14 @@ final class PrepareOrder {
      * transaction needs only two round trips.
      *
      * <p>The participant that stores the transaction's name usually comes first, too, because its vote can end the transaction.
-     * But while the transaction loses to rivals, a contended participant gets no priority for the name. Otherwise two
-     * rivals would often ask in opposite orders, and each rival would hold the key that the other rival needs.
+     * But while the transaction loses to rivals, a contended participant gets no priority for the name. Otherwise its useless
+     * locks would defeat the rival that has won the lowest partition.
      */
     private int[] firstGroup(boolean mayTimeOut) {
         int lowest = contended.isEmpty() ? plan.partitions()[0] : contended.nextSetBit(0);
         int name = plan.nameIn();
-        if (name == TransactionPlan.NO_NAME) {
-            return new int[] {lowest};
-        } else if (!contended.get(name)) {
-            return new int[] {name, lowest};
-        }
-        return new int[] {wasBusy && !mayTimeOut ? lowest : name};
+        boolean asksName = name != TransactionPlan.NO_NAME && (!contended.get(name) || !wasBusy || mayTimeOut);
+        return asksName ? new int[] {name, lowest} : new int[] {lowest};
     }
 
     /**

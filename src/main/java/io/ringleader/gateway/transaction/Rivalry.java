@@ -30,7 +30,7 @@ final class Rivalry {
     private static final double RECHECK_MAX = 0.1;
     private static final double TURN_MAX = 0.2;
     private static final double OLD = 0.3;
-    private static final double LAST_ATTEMPTS = 0.6;
+    private static final double LAST_ATTEMPTS = 0.7;
     private static final double OLDEST = 0.8;
     private static final double ROUND_MAX = 0.02;
 

@@ -18,6 +18,7 @@ import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
 import io.ringleader.store.command.Vote;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -63,7 +64,7 @@ final class TransactionAttempt implements ResultHandler {
 
     private static final byte NONE = 0;
     private static final long ABOUT_BYTES = 64;
-    /** See {@link #askAgain}. Two attempts may wait for each other, so one of them must give up. */
+    /** See {@link #askAgain}. Two wide attempts may wait for each other, so the wait has a limit. */
     private static final int REPEATS = 4;
     /**
      * The attempt also asks again for this many of its slowest round trips. Suppose the busy partition is on this node: otherwise all
@@ -303,24 +304,20 @@ final class TransactionAttempt implements ResultHandler {
         vote(i, result.vote(), result.part());
     }
 
-    /**
-     * An attempt that holds locks in a higher partition asks twice as long. Suppose two transactions ask in opposite
-     * orders, because each begins with its name: otherwise both would give up at the same moment, again and again.
-     */
-    private boolean hasRepeatsLeft(int busy) {
-        int factor = IntStream.range(0, partitions.length)
-                        .anyMatch(i -> ballot.vote(i) == Vote.YES && partitions[i] > partitions[busy])
-                ? 2
-                : 1;
+    private boolean hasRepeatsLeft() {
         long waitedNanos = coordinator.nowNanos() - lastResultNanos;
-        return repeats < factor * REPEATS || waitedNanos < slowestRoundTripNanos * factor * REPEATED_ROUND_TRIPS;
+        return repeats < REPEATS || waitedNanos < slowestRoundTripNanos * REPEATED_ROUND_TRIPS;
     }
 
+    /**
+     * An attempt waits only while it holds locks in a lower partition. Suppose two rivals have each locked one of two
+     * partitions: the rival with the higher partition gives up at once, so the other rival can commit.
+     */
     private boolean mayAskAgain(int busy) {
         return told == Outcome.OPEN
                 && order.size() > 1
-                && hasRepeatsLeft(busy)
-                && hasLocked()
+                && hasRepeatsLeft()
+                && IntStream.range(0, busy).anyMatch(i -> ballot.vote(i) == Vote.YES)
                 && coordinator.mayKeepLocks(this);
     }
 
@@ -610,10 +607,14 @@ final class TransactionAttempt implements ResultHandler {
         return IntStream.range(0, partitions.length).anyMatch(i -> ballot.vote(i) == Vote.YES);
     }
 
-    /** Returns the keys in the partitions that have voted BUSY. A vote does not say which of the keys is locked. */
+    /**
+     * Returns the keys in the partitions that have voted BUSY. A vote does not say which of the keys is locked. The name comes
+     * last, because it is rarely locked, and only the first read of a batch is answered just when its key becomes free.
+     */
     List<TransactionPlan.Key> busyKeys() {
         return plan.keys.stream()
                 .filter(key -> ballot.vote(Arrays.binarySearch(partitions, key.partition())) == Vote.BUSY)
+                .sorted(Comparator.comparing(key -> plan.name().equals(Optional.of(key))))
                 .toList();
     }
 

@@ -222,7 +222,8 @@ class TransactionAttemptTest {
         assertThat(side.asked).anyMatch(each -> each.request().write() && each.op() == Op.ABORT);
     }
 
-    private void holdHigherPartitionAndMeetLocks(int times) {
+    @Test
+    void anOldTransactionDoesNotWaitForALowerPartition() {
         client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
         for (int attempt = 1; attempt <= 3; attempt++) {
             side.world.runMillis(10);
@@ -232,23 +233,8 @@ class TransactionAttemptTest {
         side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
         side.world.runMillis(LONGEST_PAUSE_MILLIS);
         answer(Op.PREPARE, Vote.YES);
-        for (int i = 0; i < times; i++) {
-            side.world.runMillis(LONGEST_PAUSE_MILLIS * 3 / 4);
-            answer(Op.PREPARE, Vote.BUSY);
-        }
-    }
-
-    @Test
-    void anOldTransactionThatHoldsAHigherPartitionGivesUpInTheEnd() {
-        holdHigherPartitionAndMeetLocks(9);
+        answer(Op.PREPARE, Vote.BUSY);
         assertThat(side.asked).anyMatch(each -> each.request().write() && each.op() == Op.ABORT);
-    }
-
-    @Test
-    void anOldTransactionThatHoldsAHigherPartitionGivesUpLast() {
-        holdHigherPartitionAndMeetLocks(5);
-        answer(Op.PREPARE, Vote.YES);
-        assertThat(client.heard()).isEqualTo("STORED\r\n");
     }
 
     /** Partition 1 stores the name, and votes once like this. Partition 0 is busy. */
@@ -280,9 +266,9 @@ class TransactionAttemptTest {
     void aNameIsCheckedBeforeTheTimeIsUpEvenIfAnotherKeyStaysLocked() {
         loseWithNameInHigherPartition(Vote.BUSY);
         answer(Op.PREPARE, Vote.BUSY);
-        side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS * 3 / 5);
+        side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS * 7 / 10);
         side.world.runMillis(LONGEST_PAUSE_MILLIS);
-        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(1);
+        assertThat(side.asked).extracting(each -> each.request().partition()).contains(1);
     }
 
     @Test
