@@ -35,6 +35,8 @@ final class Leadership {
     private final long frozenNanos;
     /** The last term in which this leader has aborted a transfer; -1 if it never did. */
     private long abortedInTerm = -1;
+    /** The policy knows the votes of this replica up to this term. */
+    private long votedInTerm;
 
     Leadership(
             PartitionGroup group, Groups groups, HealthReports health, RaftTimes times, BooleanSupplier hasReadLeases) {
@@ -44,6 +46,7 @@ final class Leadership {
         this.health = health;
         this.hasReadLeases = hasReadLeases;
         policy = new LeaderPolicy(times);
+        votedInTerm = raft.term();
         frozenNanos = Math.max(PartitionTimes.GAP_NANOS, times.electionTimeoutMinNanos());
     }
 
@@ -64,7 +67,7 @@ final class Leadership {
             }
         } else if (raft.isLeader()) {
             decision = policy.decide(commits(nowNanos), successors(nowNanos), mayProve, nowNanos);
-        } else if (raft.untilElectionNanos(nowNanos) <= 0) {
+        } else if (raft.untilElectionNanos(nowNanos) <= 0 && !hasVotedInThisBurst()) {
             decision = policy.decide(election(nowNanos), nowNanos);
         }
         expect(decision.action() != Action.CAMPAIGN || !group.isReverted(), "a reverted replica never campaigns");
@@ -90,6 +93,11 @@ final class Leadership {
             groups.touch(group);
         }
         return decision.action();
+    }
+
+    /** The policy learns of a vote at the end of the burst. An earlier pre-vote would overtake the vote, and depose its winner. */
+    private boolean hasVotedInThisBurst() {
+        return raft.hasWork() && raft.votedFor() != HardState.NOBODY && raft.term() > votedInTerm;
     }
 
     private boolean keepsLeading() {
@@ -126,6 +134,7 @@ final class Leadership {
     /** Returns the action to run when the vote is on disk. */
     Runnable onVote(Clock clock) {
         long votedNanos = clock.monotonicNanos();
+        votedInTerm = raft.term();
         policy.onVote();
         return () -> {
             long nowNanos = clock.monotonicNanos();

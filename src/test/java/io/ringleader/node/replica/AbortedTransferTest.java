@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.raft.Message;
 import org.junit.jupiter.api.Test;
 
-/** The election after the target of a transfer has begun a term, and has died. */
+/** The election after the target of a transfer has begun a term, and the target or the old leader has died. */
 class AbortedTransferTest extends RaftHostHarness {
     @Test
     void aLeaderCampaignsAtOnceIfTheTermOfItsDeadTargetDeposesIt() {
@@ -32,6 +32,21 @@ class AbortedTransferTest extends RaftHostHarness {
     @Test
     void aLaterTermOfAnotherVoterDoesNotTurnAFollowerFromItsLeader() {
         assertThat(followerOfNode2Grants("3>1 PreVote t7 log 9@5")).isFalse();
+    }
+
+    @Test
+    void aVoterCampaignsOnlyAfterItHasSentItsVoteForTheTarget() {
+        deliver("2>1 Heartbeat t5 commit 0 round 0");
+        onLoop(() -> {
+            host.onMessage(group.partition, new Message.RequestVote(3, 1, 6, 9, 5, true));
+            host.onProcessEnded(2);
+        });
+        world.runMillis(50);
+        assertThat(sent(Message.PreVote.class)).isNotEmpty();
+        assertThat(sent)
+                .filteredOn(each -> each instanceof Message.VoteReply || each instanceof Message.PreVote)
+                .first()
+                .isInstanceOf(Message.VoteReply.class);
     }
 
     private void transferToNode2AndGetDeposed(int endedNode) {
