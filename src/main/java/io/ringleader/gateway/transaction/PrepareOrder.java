@@ -86,7 +86,7 @@ final class PrepareOrder {
      * transaction needs only two round trips.
      *
      * <p>The participant that stores the transaction's name usually comes first, too, because its vote can end the transaction.
-     * But while the transaction loses to rivals, a contended participant gets no priority for the name. Otherwise its useless
+     * But if that participant is contended, it comes second while the transaction loses to rivals. Otherwise its useless
      * locks would defeat the rival that has won the lowest partition.
      */
     private int[] firstGroup(boolean mayTimeOut) {

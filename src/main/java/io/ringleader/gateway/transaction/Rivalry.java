@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
  * <ol>
  * <li>At first, the transaction tries again after growing pauses.
  * <li>From time to time, it {@linkplain Recheck#begin insists}, which interrupts a gateway that uses a key without a break.
- * <li>When it is old, it insists after each loss, and keeps its locks while it waits for further keys.
+ * <li>When it is old, it insists after each loss, and keeps its locks while it waits for keys in higher partitions.
  * </ol>
  *
  * <p>Pauses are counted in rounds. A round is the duration of the transaction's fastest attempt.
@@ -101,9 +101,9 @@ final class Rivalry {
         return nowNanos - beganNanos >= OLD * timeoutNanos;
     }
 
-    /** Returns whether only a few attempts may be left. The {@link Recheck} before each attempt can take a tenth of the timeout. */
+    /** Returns whether only a few attempts may be left. An attempt and its {@link Recheck} can take two rounds and a tenth of the timeout. */
     boolean mayTimeOut(long nowNanos) {
-        return nowNanos - beganNanos >= LAST_ATTEMPTS * timeoutNanos;
+        return hasLost() && nowNanos - beganNanos + 2 * roundNanos >= LAST_ATTEMPTS * timeoutNanos;
     }
 
     /** Returns how long the transaction waits for a {@link Recheck}. */
