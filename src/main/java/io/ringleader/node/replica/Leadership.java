@@ -35,7 +35,7 @@ final class Leadership {
     private final long frozenNanos;
     /** The last term in which this leader has aborted a transfer; -1 if it never did. */
     private long abortedInTerm = -1;
-    /** The policy knows the votes of this replica up to this term. */
+    /** The term of the last vote that the policy knows, or that is from before the start. */
     private long votedInTerm;
 
     Leadership(
@@ -46,7 +46,7 @@ final class Leadership {
         this.health = health;
         this.hasReadLeases = hasReadLeases;
         policy = new LeaderPolicy(times);
-        votedInTerm = raft.term();
+        votedInTerm = raft.votedFor() == HardState.NOBODY ? 0 : raft.term();
         frozenNanos = Math.max(PartitionTimes.GAP_NANOS, times.electionTimeoutMinNanos());
     }
 
