@@ -39,11 +39,15 @@ public final class OwnIdentity {
     }
 
     /**
-     * Returns whether the directory comes from another address, and has no ring yet. Without a ring, this process cannot
-     * notice that it is a {@linkplain #actsAsCopy copy}, so it must forget the other nodes.
+     * Returns whether this process must forget the kept address of another node. Until it has a ring, a process cannot notice
+     * that it is a {@linkplain #actsAsCopy copy}. So it trusts only the addresses in its file, as at its first start.
      */
-    boolean hasMovedBeforeJoining(NodesFile kept) {
-        return entry.inForce().isEmpty() && kept.addresses().stream().noneMatch(this::isOwn);
+    boolean distrusts(NodesFile.Address kept) {
+        InetSocketAddress address = HostPort.of(kept.hostPort()).toDial();
+        return entry.inForce().isEmpty()
+                && kept.node() != self
+                && config.nodes().stream()
+                        .noneMatch(node -> node.peer().toDial().equals(address));
     }
 
     private boolean isOwn(NodesFile.Address kept) {

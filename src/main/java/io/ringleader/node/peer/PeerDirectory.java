@@ -85,9 +85,8 @@ public final class PeerDirectory {
                             + " If all nodes have moved, use \"ringleader apply\".",
                     config.ringConfig().moveAdvice(entry.ring()));
         }
-        boolean forgetsOthers = identity.hasMovedBeforeJoining(kept);
         for (NodesFile.Address each : kept.addresses()) {
-            if (forgetsOthers && each.node() != self) {
+            if (identity.distrusts(each)) {
                 continue;
             }
             Optional<HostPort> address =
