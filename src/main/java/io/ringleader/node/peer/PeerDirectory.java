@@ -85,8 +85,9 @@ public final class PeerDirectory {
                             + " If all nodes have moved, use \"ringleader apply\".",
                     config.ringConfig().moveAdvice(entry.ring()));
         }
+        boolean hasJoined = kept.log().isPresent(); // even if its ring is damaged now
         for (NodesFile.Address each : kept.addresses()) {
-            if (identity.distrusts(each)) {
+            if (!hasJoined && identity.distrusts(each)) {
                 continue;
             }
             Optional<HostPort> address =
