@@ -236,7 +236,7 @@ public final class Evictions implements StoreCache.Listener {
         Map<Integer, Shortage> shortages = shortagesByNode();
         shares.onEvictable(mostFreeBytesByPartition(shortages));
         groups.all().forEach(this::releaseWrites);
-        shortages.values().forEach(this::choose);
+        shortages.values().forEach(each -> choose(each.withoutGuesses(shares::knowsSize)));
     }
 
     /** Forgets the reports about partitions that this node leads now, and the evictions of its earlier terms. */

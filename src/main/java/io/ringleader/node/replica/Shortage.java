@@ -2,6 +2,7 @@ package io.ringleader.node.replica;
 
 import io.ringleader.store.CachedItems;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -86,6 +87,20 @@ record Shortage(long roomBytes, List<Partition> partitions) {
     private long aboveShareBytes(List<Partition> some) {
         long cacheBytes = Math.max(0, cachedBytes(partitions) + freeBytes());
         return Math.max(0, cachedBytes(some) - cacheBytes * some.size() / partitions.size());
+    }
+
+    /**
+     * Leaves out the partitions whose sizes are only guessed, as after a restart, because evicted items never come back. But
+     * a write may wait because of such a guess, and then the guess counts.
+     */
+    Shortage withoutGuesses(IntPredicate isKnown) {
+        return isUrgent()
+                ? this
+                : new Shortage(
+                        roomBytes,
+                        partitions.stream()
+                                .filter(each -> isKnown.test(each.number))
+                                .toList());
     }
 
     /** Returns how many bytes this leader must evict. */
