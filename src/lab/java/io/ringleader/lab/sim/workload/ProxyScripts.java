@@ -207,11 +207,15 @@ public final class ProxyScripts {
         }
         cluster.runMillis(AT_ONCE_MILLIS / 2);
         long timeoutMillis = cluster.options().commandTimeoutMillis;
-        cluster.proxies().get(proxy).sleep(TIMEOUTS_ASLEEP * timeoutMillis + 1_000);
+        long awakeMillis = cluster.nowMillis() + TIMEOUTS_ASLEEP * timeoutMillis + 1_000;
+        cluster.proxies().get(proxy).sleep(awakeMillis - cluster.nowMillis());
         cluster.world().loseConnection(SimCluster.host(proxy), SimCluster.host(deaf));
         cluster.heal();
         long maxMillis = (TIMEOUTS_ASLEEP + 4) * timeoutMillis + 10_000;
         cluster.runUntil(() -> answers.size() == TRANSACTIONS, maxMillis, "a proxy answers after its sleep");
+        if (cluster.nowMillis() < awakeMillis) { // the proxy has answered everything before its sleep
+            cluster.runMillis(awakeMillis - cluster.nowMillis());
+        }
         cluster.proxies().awaitLinks();
         cluster.requireNothingLeftBehind();
         TextClient reader = cluster.reader(node);
