@@ -55,6 +55,7 @@ public final class FileDisk implements Disk {
 
     private final Path root;
     private final OpenCalls calls = new OpenCalls();
+    private final GradualDeletion deletion = new GradualDeletion(this::usableBytes, GradualDeletion::syncDirectory);
     /** The file system of the directory. It is looked up only once, because the look-up needs a file descriptor. */
     private volatile FileStore store;
 
@@ -212,7 +213,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void discard(String path) throws IOException {
-        GradualDeletion.delete(resolveToChange(path));
+        deletion.delete(resolveToChange(path));
     }
 
     @Override

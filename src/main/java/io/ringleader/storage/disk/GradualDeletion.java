@@ -10,7 +10,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * Deletes a large file in small steps. If all blocks of the file were freed at once, every fsync on the same file
  * system would have to wait, even an fsync of another process: some 20 ms for 64 MiB on ext4. So this class deletes
  * only the name at once. A thread then syncs the directory, and shortens the file step by step.
+ *
+ * <p>The thread frees at most 400 MiB a second, and a node may delete faster. So while the waiting files take more room
+ * than the disk has left, this class deletes further files at once. Otherwise deleted files could fill the disk.
  *
  * <p>If the process ends before the thread has finished, the operating system frees the remaining blocks.
  */
@@ -41,14 +46,19 @@ final class GradualDeletion {
         void sync(Path directory) throws IOException;
     }
 
-    private GradualDeletion() {}
+    private final LongSupplier usableBytes;
+    private final DirectorySync directorySync;
+    /** The size of the files that the thread has not freed completely. */
+    private final AtomicLong waitingBytes = new AtomicLong();
 
-    static void delete(Path path) throws IOException {
-        delete(path, GradualDeletion::syncDirectory);
+    GradualDeletion(LongSupplier usableBytes, DirectorySync directorySync) {
+        this.usableBytes = usableBytes;
+        this.directorySync = directorySync;
     }
 
-    static void delete(Path path, DirectorySync directorySync) throws IOException {
-        if (Files.size(path) <= STEP_BYTES) {
+    void delete(Path path) throws IOException {
+        long bytes = Files.size(path);
+        if (bytes <= STEP_BYTES || waitingBytes.get() > usableBytes.getAsLong()) {
             Files.delete(path);
             return;
         }
@@ -59,7 +69,8 @@ final class GradualDeletion {
         FileChannel file = hasOtherNames(hidden) ? null : open(hidden);
         Files.delete(hidden);
         if (file != null) {
-            THREAD.execute(() -> free(file, path.getParent(), directorySync));
+            waitingBytes.addAndGet(bytes);
+            THREAD.execute(() -> free(file, bytes, path.getParent()));
         }
     }
 
@@ -88,23 +99,25 @@ final class GradualDeletion {
         }
     }
 
-    private static void syncDirectory(Path directory) throws IOException {
+    static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
-    private static void free(FileChannel file, Path directory, DirectorySync directorySync) {
+    private void free(FileChannel file, long bytes, Path directory) {
         try (file) {
             // Until this sync, a power loss may undo the deletion. The file must then still have all its bytes:
             // otherwise the log would seem to be damaged.
             directorySync.sync(directory);
-            for (long size = file.size() - STEP_BYTES; size > 0; size -= STEP_BYTES) {
+            for (long size = bytes - STEP_BYTES; size > 0; size -= STEP_BYTES) {
                 file.truncate(size);
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         } catch (IOException failure) {
             LOG.warn("A deleted file could not be shortened; closing it frees its room: {}", failure.getMessage());
+        } finally {
+            waitingBytes.addAndGet(-bytes);
         }
     }
 }

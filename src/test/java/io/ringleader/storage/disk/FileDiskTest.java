@@ -27,10 +27,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 class FileDiskTest {
@@ -117,10 +120,34 @@ class FileDiskTest {
         writeLarge("large");
         Map<Path, Long> bytesAtSync = new ConcurrentHashMap<>();
         try (FileChannel reader = FileChannel.open(root.resolve("large"))) {
-            GradualDeletion.delete(root.resolve("large"), directory -> bytesAtSync.put(directory, reader.size()));
+            new GradualDeletion(disk::usableBytes, directory -> bytesAtSync.put(directory, reader.size()))
+                    .delete(root.resolve("large"));
             awaitRoom(reader);
         }
         assertThat(bytesAtSync).containsExactly(Map.entry(root, (long) LARGE_BYTES));
+    }
+
+    /** The thread hangs at its first file, and syncs the directory once for each file that has waited for it. */
+    @ParameterizedTest
+    @CsvSource({"0, 1", "1, 2", "100, 4"})
+    void discardedFilesWaitOnlyWhileTheDiskHasAsMuchRoomAsTheyTake(long roomFiles, int waitingFiles)
+            throws IOException {
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        List<Path> synced = new CopyOnWriteArrayList<>();
+        GradualDeletion deletion = new GradualDeletion(() -> roomFiles * LARGE_BYTES, directory -> {
+            resumed.join();
+            synced.add(directory);
+        });
+        try {
+            for (int i = 0; i < 4; i++) {
+                writeLarge("large");
+                deletion.delete(root.resolve("large"));
+            }
+        } finally {
+            resumed.complete(null);
+        }
+        discardAndAwaitRoom("last");
+        assertThat(synced).hasSize(waitingFiles);
     }
 
     private void discardAndAwaitRoom(String path) throws IOException {
