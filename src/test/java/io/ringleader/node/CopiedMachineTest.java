@@ -6,7 +6,12 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SecondProcess;
+import io.ringleader.storage.DamagedFiles;
+import io.ringleader.storage.disk.DiskFile;
+import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +67,19 @@ class CopiedMachineTest {
                 .toList();
         SecondProcess copy =
                 SecondProcess.withFile(cluster, 4, cluster.disk(4).copy(1), cluster.file(grown.withNodes(3, forTests)));
+        cluster.runMillis(10_000);
+        assertThat(copy.client().ask("flush_all")).startsWith("SERVER_ERROR");
+    }
+
+    @Test
+    void aCopyWhoseRingIsDamagedNeverReachesTheRealCluster() throws IOException {
+        MemoryDisk disk = cluster.disk(3).copy(1);
+        try (DiskFile file = disk.open("cluster")) {
+            file.truncate(file.size() / 2);
+        }
+        new DamagedFiles(disk).setAside(Instant.EPOCH, "damaged", new Random(1));
+        cluster.kill(3);
+        SecondProcess copy = SecondProcess.forTests(cluster, 3, disk);
         cluster.runMillis(10_000);
         assertThat(copy.client().ask("flush_all")).startsWith("SERVER_ERROR");
     }

@@ -22,6 +22,8 @@ public final class OwnIdentity {
     private final int self;
     private final Environment env;
     private final ClusterEntry entry;
+    /** Whether this node has been a member at its present address, even if its ring is damaged now. */
+    private final boolean wasMemberHere;
     /** Whether the configuration file has once matched the ring in force, while this node had its present address. */
     private boolean isConfirmed;
 
@@ -30,9 +32,9 @@ public final class OwnIdentity {
         this.self = self;
         this.env = env;
         this.entry = entry;
-        isConfirmed = entry.isEntered()
-                && kept.isConfirmed()
-                && kept.addresses().stream().anyMatch(this::isOwn);
+        boolean hasSameAddress = kept.addresses().stream().anyMatch(this::isOwn);
+        wasMemberHere = hasSameAddress && kept.log().isPresent();
+        isConfirmed = hasSameAddress && entry.isEntered() && kept.isConfirmed();
         // A directory is named after its first log, so that a copy from before release 0.6.0 gets the id of its
         // original.
         ids = new ProcessIds(env.random().nextLong() | 1, kept.directory().orElseGet(entry::logId));
@@ -45,6 +47,7 @@ public final class OwnIdentity {
     boolean distrusts(NodesFile.Address kept) {
         InetSocketAddress address = HostPort.of(kept.hostPort()).toDial();
         return entry.inForce().isEmpty()
+                && !wasMemberHere
                 && kept.node() != self
                 && config.nodes().stream()
                         .noneMatch(node -> node.peer().toDial().equals(address));

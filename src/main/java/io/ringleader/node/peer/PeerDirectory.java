@@ -85,9 +85,8 @@ public final class PeerDirectory {
                             + " If all nodes have moved, use \"ringleader apply\".",
                     config.ringConfig().moveAdvice(entry.ring()));
         }
-        boolean hasJoined = kept.log().isPresent(); // even if its ring is damaged now
         for (NodesFile.Address each : kept.addresses()) {
-            if (!hasJoined && identity.distrusts(each)) {
+            if (identity.distrusts(each)) {
                 continue;
             }
             Optional<HostPort> address =
