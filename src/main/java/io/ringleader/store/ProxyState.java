@@ -65,7 +65,7 @@ public final class ProxyState {
                 tally.add(partition, record);
             }
         }
-        tally.addHolds(transactions.bans().size());
+        tally.addHolds(partition, transactions.bans().size());
     }
 
     /** Returns a batch for each channel whose results can become free. */

@@ -30,6 +30,7 @@ public final class TransactionTally {
     private final Map<Participant, List<Long>> changedKeys = new HashMap<>();
     private final Set<Transaction> prepared = new HashSet<>();
     private final Map<Integer, Long> preparedBytes = new HashMap<>();
+    private final Set<Integer> held = new HashSet<>();
     private long bytes;
     private long refusedBytes;
 
@@ -48,8 +49,15 @@ public final class TransactionTally {
                 .addAll(keys.changed());
     }
 
-    public void addHolds(int count) {
+    public void addHolds(int partition, int count) {
         bytes += (long) HOLD_BYTES * count;
+        if (count > 0) {
+            held.add(partition);
+        }
+    }
+
+    public boolean hasHold(int partition) {
+        return held.contains(partition);
     }
 
     void add(int partition, TransactionRecord record) {

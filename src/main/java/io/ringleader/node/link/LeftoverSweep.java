@@ -72,8 +72,6 @@ final class LeftoverSweep {
     }
 
     void run() {
-        // Forgetting a refused transaction ends its proxy, which may be healthy. So this is the last resort.
-        boolean mustForget = TransactionLimit.tallyOf(stores).refusedBytes() > limitBytes;
         Set<EmptyBatch> candidates = new LinkedHashSet<>();
         for (PartitionStore store : stores.stores()) {
             int partition = store.partition();
@@ -83,18 +81,31 @@ final class LeftoverSweep {
             state.holdersExpiredAt(oldMillis).stream()
                     .filter(holder -> TransactionHolds.isOfSession(holder, 0)) // a backup releases its own hold
                     .forEach(holder -> askIfLeading(partition, out -> TransactionCommands.hold(out, holder, 0)));
-            if (mustForget) {
-                state.afterRefusals(oldMillis).forEach(next -> forgetRefusedTransactions(partition, state, next));
-            }
         }
         candidates.stream().filter(previousCandidates::contains).forEach(this::proposeIfLeading);
         previousCandidates = candidates;
     }
 
     /**
+     * Forgets old refused transactions if their records exceed the limit. This is the last resort, because it fences off their
+     * proxies, which may be healthy. All proxies wait for this room, so the store loop calls this more often than {@link #run}.
+     */
+    void limitRefusals() {
+        if (TransactionLimit.tallyOf(stores).refusedBytes() <= limitBytes) {
+            return;
+        }
+        for (PartitionStore store : stores.stores()) {
+            int partition = store.partition();
+            ProxyState state = store.memory().ofProxies();
+            state.afterRefusals(stores.times.millis(partition) - timeoutMillis)
+                    .forEach(next -> forgetRefusedTransactions(partition, state, next));
+        }
+    }
+
+    /**
      * The record of a refused transaction must stay as long as its PREPARE may arrive. Otherwise this partition could vote YES
-     * for a transaction that the other participants have aborted. So one sweep fences off the proxy with an empty batch of the
-     * next incarnation, and a later sweep forgets the records.
+     * for a transaction that the other participants have aborted. So one call fences off the proxy with an empty batch of the
+     * next incarnation, and a later call forgets the records.
      *
      * @param next the first transaction of the next incarnation
      */

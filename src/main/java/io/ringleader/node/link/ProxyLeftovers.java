@@ -24,6 +24,8 @@ import java.util.function.IntPredicate;
  * loop uses this class.
  */
 public final class ProxyLeftovers {
+    private static final long REFUSALS_NANOS = 1_000 * Clock.NANOS_PER_MILLI;
+
     private record Channel(int partition, int id) {}
 
     private final Environment env;
@@ -60,6 +62,7 @@ public final class ProxyLeftovers {
         if (!isStarted) {
             isStarted = true;
             tick();
+            limitRefusals();
         }
     }
 
@@ -69,6 +72,11 @@ public final class ProxyLeftovers {
         transactions.measureSoon();
         env.storeLoop().execute(sweep::run);
         env.raftLoop().schedule(sweepNanos, this::tick);
+    }
+
+    private void limitRefusals() {
+        env.storeLoop().execute(sweep::limitRefusals);
+        env.raftLoop().schedule(Math.min(sweepNanos, REFUSALS_NANOS), this::limitRefusals);
     }
 
     /** Returns the batch that a leader proposes in place of this batch; empty if the leader answers BUSY instead. */

@@ -156,13 +156,16 @@ final class TransactionLimit {
             return Verdict.ADMIT;
         }
 
-        /** A hold without room must wait, because its session would not repeat it. */
+        /**
+         * A hold without room must wait, because its session would not repeat it. Each partition always has room for one hold.
+         * Otherwise a {@code flush_all} could wait for the room that its own holds take in other partitions.
+         */
         private Verdict decideOnHold() {
             measureSoon();
-            if (isOverfull()) {
+            if (isOverfull() && tally.hasHold(partition)) {
                 return Verdict.CUT;
             }
-            charge(partition, sum -> sum.addHolds(1));
+            charge(partition, sum -> sum.addHolds(partition, 1));
             return Verdict.ADMIT;
         }
     }

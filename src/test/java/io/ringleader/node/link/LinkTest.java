@@ -332,6 +332,30 @@ class LinkTest {
     }
 
     @Test
+    void aFlushDoesNotWaitForTheRoomOfItsOwnHolds() {
+        OneThreadCluster tight = ManualLink.cluster(1, options -> options.proxyStateMaxBytes = 1);
+        assertThat(new SimProxy(tight, 1).awaitReady().client().ask("flush_all"))
+                .isEqualTo("OK");
+    }
+
+    @Test
+    void refusalsAboveTheLimitAreForgottenSoonAfterOneCommandTimeout() {
+        OneThreadCluster tight = ManualLink.cluster(1, options -> {
+            options.proxyStateMaxBytes = 1;
+            options.commandTimeoutMillis = 30_000;
+        });
+        ManualLink dead = ManualLink.identified(tight);
+        dead.ask(dead.writes(0, 0, List.of(prepare(dead.transaction(1), 0, 1))));
+        dead.connection.close("killed");
+        tight.runMillis(29_000);
+        assertThat(TransactionLimit.tallyOf(tight.probe(1).store()).refusedBytes())
+                .isPositive();
+        tight.runMillis(6_000);
+        assertThat(TransactionLimit.tallyOf(tight.probe(1).store()).refusedBytes())
+                .isZero();
+    }
+
+    @Test
     void aProxyGetsLargeValuesWhileDeafClientsHoldTheBudget() {
         cluster.set(1, name, "v".repeat(VALUE_BYTES));
         TextClient client = new SimProxy(cluster, 1).awaitReady().client();
