@@ -94,7 +94,7 @@ record Shortage(long roomBytes, List<Partition> partitions) {
      * a write may wait because of such a guess, and then the guess counts.
      */
     Shortage withoutGuesses(IntPredicate isKnown) {
-        return isUrgent()
+        return wantedBytes() > 0
                 ? this
                 : new Shortage(
                         roomBytes,

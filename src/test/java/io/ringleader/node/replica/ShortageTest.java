@@ -26,6 +26,17 @@ class ShortageTest {
         assertThat(evictedBytes(1_000, 0)).isPositive();
     }
 
+    /** The limit of the write may rest on a slightly larger guess. */
+    @Test
+    void aLeaderEvictsForAWaitingWriteThatSeemsToFit() {
+        Partition led = new Partition(0, true, false, 500, 0, 2);
+        Partition guessed = new Partition(1, false, false, 495, 0, 0);
+        assertThat(new Shortage(1_000, List.of(led, guessed))
+                        .withoutGuesses(partition -> partition == 0)
+                        .ownBytes())
+                .isPositive();
+    }
+
     @Test
     void aLeaderEvictsIfAWriteWaitsBecauseOfAGuess() {
         assertThat(evictedBytes(550, 10)).isPositive();
