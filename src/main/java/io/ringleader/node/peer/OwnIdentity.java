@@ -22,8 +22,8 @@ public final class OwnIdentity {
     private final int self;
     private final Environment env;
     private final ClusterEntry entry;
-    /** Whether this node has been a member at its present address, even if its ring is damaged now. */
-    private final boolean wasMemberHere;
+    /** Whether the file and the data directory agree on the addresses of this node and of another node. */
+    private final boolean isAmongSamePeers;
     /** Whether the configuration file has once matched the ring in force, while this node had its present address. */
     private boolean isConfirmed;
 
@@ -32,8 +32,9 @@ public final class OwnIdentity {
         this.self = self;
         this.env = env;
         this.entry = entry;
-        boolean hasSameAddress = kept.addresses().stream().anyMatch(this::isOwn);
-        wasMemberHere = hasSameAddress && kept.log().isPresent();
+        boolean hasSameAddress = kept.addresses().stream().anyMatch(each -> each.node() == self && isInFile(each));
+        isAmongSamePeers =
+                hasSameAddress && kept.addresses().stream().anyMatch(each -> each.node() != self && isInFile(each));
         isConfirmed = hasSameAddress && entry.isEntered() && kept.isConfirmed();
         // A directory is named after its first log, so that a copy from before release 0.6.0 gets the id of its
         // original.
@@ -43,18 +44,22 @@ public final class OwnIdentity {
     /**
      * Returns whether this process must forget the kept address of another node. Until it has a ring, a process cannot notice
      * that it is a {@linkplain #actsAsCopy copy}. So it trusts only the addresses in its file, as at its first start.
+     * But a process among its former peers is no copy, and what it knows about further nodes may expose their reverts.
      */
     boolean distrusts(NodesFile.Address kept) {
         InetSocketAddress address = HostPort.of(kept.hostPort()).toDial();
         return entry.inForce().isEmpty()
-                && !wasMemberHere
+                && !isAmongSamePeers
                 && kept.node() != self
                 && config.nodes().stream()
                         .noneMatch(node -> node.peer().toDial().equals(address));
     }
 
-    private boolean isOwn(NodesFile.Address kept) {
-        return kept.node() == self && HostPort.of(kept.hostPort()).toDial().equals(address());
+    private boolean isInFile(NodesFile.Address kept) {
+        InetSocketAddress address = HostPort.of(kept.hostPort()).toDial();
+        return config.node(kept.node())
+                .filter(node -> node.peer().toDial().equals(address))
+                .isPresent();
     }
 
     InetSocketAddress address() {
