@@ -150,6 +150,18 @@ class FileDiskTest {
         assertThat(synced).hasSize(waitingFiles);
     }
 
+    @Test
+    void aFreedFileNoLongerCountsAsWaiting() throws IOException {
+        List<Path> synced = new CopyOnWriteArrayList<>();
+        GradualDeletion deletion = new GradualDeletion(() -> 0, synced::add);
+        for (int i = 0; i < 2; i++) {
+            writeLarge("large");
+            deletion.delete(root.resolve("large"));
+            discardAndAwaitRoom("next");
+        }
+        assertThat(synced).hasSize(2);
+    }
+
     private void discardAndAwaitRoom(String path) throws IOException {
         writeLarge(path);
         try (FileChannel reader = FileChannel.open(root.resolve(path))) {
