@@ -30,7 +30,7 @@ public final class TransactionTally {
     private final Map<Participant, List<Long>> changedKeys = new HashMap<>();
     private final Set<Transaction> prepared = new HashSet<>();
     private final Map<Integer, Long> preparedBytes = new HashMap<>();
-    private final Set<Integer> held = new HashSet<>();
+    private final Map<Integer, Integer> holds = new HashMap<>();
     private long bytes;
     private long refusedBytes;
 
@@ -51,13 +51,11 @@ public final class TransactionTally {
 
     public void addHolds(int partition, int count) {
         bytes += (long) HOLD_BYTES * count;
-        if (count > 0) {
-            held.add(partition);
-        }
+        holds.merge(partition, count, Integer::sum);
     }
 
-    public boolean hasHold(int partition) {
-        return held.contains(partition);
+    public int holds(int partition) {
+        return holds.getOrDefault(partition, 0);
     }
 
     void add(int partition, TransactionRecord record) {

@@ -21,7 +21,7 @@ import java.util.function.IntPredicate;
 
 /**
  * Frees the results, holds and records that vanished proxies have left in the partitions that this node leads. The store loop
- * runs a sweep once in each command timeout.
+ * sweeps the results and holds once in each command timeout.
  *
  * <p>A leader frees the results of a channel by proposing an empty batch in the proxy's name, with the channel's next number.
  * The channel itself stays, so no batch can take effect twice. Suppose batch 7 of a channel has large results, and two sweeps

@@ -38,6 +38,12 @@ final class TransactionLimit {
     private static final long MEASURE_NANOS = 10 * Clock.NANOS_PER_MILLI;
 
     /**
+     * Each partition always has room for this many holds. Otherwise a {@code flush_all} could wait for the room that its own holds
+     * take in other partitions.
+     */
+    private static final int LEAST_HOLDS = 16;
+
+    /**
      * What an admitted entry will add to the stores. It counts until a measurement includes this entry. Otherwise a proxy could
      * send megabytes of keys before the first of their locks is measured.
      *
@@ -156,13 +162,10 @@ final class TransactionLimit {
             return Verdict.ADMIT;
         }
 
-        /**
-         * A hold without room must wait, because its session would not repeat it. Each partition always has room for one hold.
-         * Otherwise a {@code flush_all} could wait for the room that its own holds take in other partitions.
-         */
+        /** A hold without room must wait, because its session would not repeat it. */
         private Verdict decideOnHold() {
             measureSoon();
-            if (isOverfull() && tally.hasHold(partition)) {
+            if (isOverfull() && tally.holds(partition) >= LEAST_HOLDS) {
                 return Verdict.CUT;
             }
             charge(partition, sum -> sum.addHolds(partition, 1));
