@@ -198,13 +198,12 @@ public final class DamagedFiles {
 
     /**
      * Syncs both ends of all moves. Suppose an earlier process has moved the last snapshot of a group, and has ended before
-     * its sync: a later power loss would bring this snapshot back, beside a log that does not know the group.
+     * its sync: a later power loss would bring this snapshot back, beside a log that does not know the group. The same holds if
+     * another program has deleted the snapshot, so this method syncs the directories of all groups.
      */
     private void syncEarlierMoves(String directory) throws IOException {
         List<String> parents = new ArrayList<>(List.of(WriteAheadLog.DIRECTORY));
-        for (String group : disk.list(directory + "/" + NodeLoader.SNAPSHOT_DIRECTORY)) {
-            parents.add(NodeLoader.SNAPSHOT_DIRECTORY + "/" + group);
-        }
+        addFiles(NodeLoader.SNAPSHOT_DIRECTORY, parents);
         for (String parent : parents) {
             for (String end : List.of(directory + "/" + parent, parent)) {
                 if (disk.exists(end)) {

@@ -43,6 +43,17 @@ class DamagedFilesTest {
     }
 
     @Test
+    void aDeletedSnapshotDoesNotComeBackAfterTheLogIsSetAside() throws IOException {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            MemoryDisk disk = diskWithFiles(seed);
+            disk.delete("snapshots/0/1.snap");
+            setAside(disk);
+            disk.powerLoss();
+            assertThat(disk.list("snapshots/0")).isEmpty();
+        }
+    }
+
+    @Test
     void aLogOnADiskOfItsOwnIsSetAsideWheneverThePowerFails() throws IOException {
         for (int change = 1; change < 80; change++) {
             MemoryDisk disk = diskWithFiles(change);
