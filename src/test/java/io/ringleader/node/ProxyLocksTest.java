@@ -7,6 +7,7 @@ import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.loop.Clock;
 import io.ringleader.ring.Ring;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,22 @@ class ProxyLocksTest {
             assertThat(client.ask(transaction())).isEqualTo("STORED");
         }
         assertThat(cluster.stats(cluster.leaderOf(0), "stats transactions")).containsEntry("settled", "0");
+    }
+
+    @Test
+    void aCoordinatorReadsTheVotesThatArrivedDuringItsPauseBeforeItWithdraws() {
+        start(3, 2);
+        int node = cluster.otherThan(cluster.leaderOf(0), cluster.leaderOf(1));
+        cluster.world().delayLink(SimCluster.host(cluster.leaderOf(other)), SimCluster.host(node), 80);
+        TextClient client = cluster.client(node);
+        List<String> answers = new ArrayList<>();
+        client.send(transaction(), answers::add);
+        cluster.runMillis(40);
+        cluster.stallLoop(node, "client", 1_300);
+        cluster.runUntil(() -> !answers.isEmpty(), 5_000, "the transaction is answered");
+        assertThat(cluster.stats(node, "stats transactions"))
+                .containsEntry("committed", "1")
+                .containsEntry("attempts", "1");
     }
 
     @Test

@@ -105,6 +105,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     static final int HOLDERS = 1_000_000_000;
 
     private static final long TICK_NANOS = 10 * Clock.NANOS_PER_MILLI;
+    private static final long LATE_TICK_NANOS = 5 * TICK_NANOS;
     private static final long LATER_NANOS = 50 * Clock.NANOS_PER_MILLI;
     private static final long IDLE_NANOS = 1_000 * Clock.NANOS_PER_MILLI;
     private static final long FORGET_BYTES = 64;
@@ -240,6 +241,7 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
     private final long[] waitingBytes;
 
     private final Ticker ticker;
+    private long lastTickNanos;
     private long lastFinishedNanos;
     /** See {@link PrepareOrder#next}. */
     private long crowdedUntilNanos = Long.MIN_VALUE;
@@ -676,14 +678,12 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         audit(() -> ofAttempts.values().stream().allMatch(each -> each.claim.bytes() > 0), "attempts keep a claim");
         audit(queues::areCounted, "the counters of the queues equal a recount");
         long nowNanos = clock.monotonicNanos();
-        for (TransactionAttempt attempt : List.copyOf(unfinished.values())) {
-            Transaction transaction = ofAttempts.get(attempt.id.number());
-            if (transaction != null
-                    && attempt.loseInterest(
-                            nowNanos, settings.voteWaitNanos, voteWaitMaxNanos, transaction.hasWithdrawn)) {
-                transaction.hasWithdrawn = true;
-            }
+        if (nowNanos - lastTickNanos > LATE_TICK_NANOS) {
+            soon(this::withdrawOverdueVotes); // after a pause of this process, the missing votes may wait in a socket
+        } else {
+            withdrawOverdueVotes();
         }
+        lastTickNanos = nowNanos;
         for (Transaction transaction : List.copyOf(transactions)) {
             transaction.leaveQueuesIfStuck(nowNanos);
             if (transaction.recheck != null && nowNanos - transaction.recheckUntilNanos >= 0) {
@@ -701,6 +701,18 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
             forget();
         }
         return !isIdle() || !remembering.isEmpty();
+    }
+
+    private void withdrawOverdueVotes() {
+        long nowNanos = clock.monotonicNanos();
+        for (TransactionAttempt attempt : List.copyOf(unfinished.values())) {
+            Transaction transaction = ofAttempts.get(attempt.id.number());
+            if (transaction != null
+                    && attempt.loseInterest(
+                            nowNanos, settings.voteWaitNanos, voteWaitMaxNanos, transaction.hasWithdrawn)) {
+                transaction.hasWithdrawn = true;
+            }
+        }
     }
 
     private boolean areAttemptsIndexed() {
