@@ -27,9 +27,13 @@ class ContendedTransactionsTest {
     }
 
     private void writeWithoutBreak(TextClient client, List<String> answers) {
-        client.send(setsBoth, answer -> {
+        repeat(client, setsBoth, answers);
+    }
+
+    private static void repeat(TextClient client, String transaction, List<String> answers) {
+        client.send(transaction, answer -> {
             answers.add(answer);
-            writeWithoutBreak(client, answers);
+            repeat(client, transaction, answers);
         });
     }
 
@@ -75,6 +79,19 @@ class ContendedTransactionsTest {
         client.ask(setsBoth);
         assertThat(Long.parseLong(cluster.stats(1, "stats transactions").get("attempts")))
                 .isLessThan(130);
+    }
+
+    @Test
+    void aPauseOfAllPartitionsDoesNotHideWhereTheRivalIs() {
+        delayMillis = 2;
+        TextClient client = atNewProxy();
+        String ofRival = Bank.transaction(TextClient.set(cluster.keyOf(0, 1), 0, "1"), TextClient.set(b, 0, "1"));
+        repeat(atNewProxy(), ofRival, new ArrayList<>());
+        for (int i = 0; i < 20; i++) {
+            cluster.client(1).ask("backup hold 1 60");
+            assertThat(cluster.millisOf(() -> assertThat(client.ask(setsBoth)).isEqualTo("STORED")))
+                    .isLessThan(700);
+        }
     }
 
     @Test

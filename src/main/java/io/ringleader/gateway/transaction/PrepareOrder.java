@@ -18,6 +18,9 @@ final class PrepareOrder {
      */
     private static final int ORDERLY_FROM = 4;
 
+    /** A partition no longer counts as contended if this many attempts in a row have met locks only in higher partitions. */
+    private static final int CALM_ATTEMPTS = 4;
+
     private static final int[] NONE = {};
 
     private final TransactionPlan plan;
@@ -31,6 +34,7 @@ final class PrepareOrder {
     private int[] slow = NONE;
 
     private int attempt = 1;
+    private int calmAttempts;
     /** Whether an attempt has locked some keys in vain. Until then, the order would gain nothing. */
     private boolean hasLockedInVain;
 
@@ -43,11 +47,26 @@ final class PrepareOrder {
 
     /** @param wasTooSlow whether a late vote would probably be too late for the next attempt, too */
     void onDead(TransactionAttempt dead, boolean wasTooSlow, long voteWaitNanos) {
+        forgetLowestIfCalm(dead);
         dead.busy().forEach(contended::set);
         slow = wasTooSlow && dead.refusedKey() == null ? dead.late(voteWaitNanos) : NONE;
         wasBusy = dead.busy().findAny().isPresent();
         hasLockedInVain |= dead.hasLocked() && wasBusy;
         attempt++;
+    }
+
+    /**
+     * Suppose a backup has once paused partitions 1 and 2, but only partition 2 has rivals. If partition 1 stayed first, each
+     * attempt would reach partition 2 a round trip after its key has become free.
+     */
+    private void forgetLowestIfCalm(TransactionAttempt dead) {
+        int lowest = contended.nextSetBit(0);
+        boolean isCalm = lowest >= 0 && dead.busy().min().orElse(lowest) > lowest;
+        calmAttempts = isCalm ? calmAttempts + 1 : 0;
+        if (calmAttempts == CALM_ATTEMPTS) {
+            contended.clear(lowest);
+            calmAttempts = 0;
+        }
     }
 
     /**

@@ -25,6 +25,8 @@ final class Rivalry {
     private static final long TURN_MIN_NANOS = 3 * KeyQueues.STREAK_NANOS;
 
     private static final int VAIN_TRIES_MAX = 3;
+    /** A transaction also counts as old after this many losses. With short rounds, it would otherwise lose hundreds of times. */
+    private static final int OLD_LOSSES = 12;
 
     // Shares of the timeout
     private static final double RECHECK_MAX = 0.1;
@@ -98,7 +100,7 @@ final class Rivalry {
     }
 
     boolean isOld(long nowNanos) {
-        return nowNanos - beganNanos >= OLD * timeoutNanos;
+        return losses >= OLD_LOSSES || nowNanos - beganNanos >= OLD * timeoutNanos;
     }
 
     /** Returns whether only a few attempts may be left. An attempt and its {@link Recheck} can take two rounds and a tenth of the timeout. */
