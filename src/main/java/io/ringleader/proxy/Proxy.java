@@ -368,6 +368,11 @@ public final class Proxy {
         return core == null ? "" : core.unfinished();
     }
 
+    /** Returns how much memory the budgets count, for tests. */
+    public long budgetBytes() {
+        return core == null ? 0 : core.budgetBytes();
+    }
+
     /** Called on the loop, or by a simulation. */
     public ProxyFacts facts() {
         Map<String, Long> counters = new TreeMap<>();

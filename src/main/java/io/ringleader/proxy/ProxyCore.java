@@ -134,9 +134,14 @@ final class ProxyCore implements NodeQueries {
     }
 
     String unfinished() {
-        long bytes = services.memory().commands.usedBytes()
-                + services.memory().answers.usedBytes();
+        long bytes = budgetBytes();
         return router.unfinished() + coordinator.unfinished() + (bytes == 0 ? "" : " budgets: " + bytes + " bytes;");
+    }
+
+    long budgetBytes() {
+        return services.memory().commands.usedBytes()
+                + services.memory().answers.usedBytes()
+                + coordinator.budget.usedBytes();
     }
 
     // ---- the commands that a proxy answers itself

@@ -27,6 +27,8 @@ import java.util.stream.Stream;
  * check could not hold.
  */
 final class Plan {
+    static final int APPEND_MIN_BYTES = 512;
+
     /** By how much items may expire too early if the clocks of a machine run too fast or jump ahead. */
     private static final long FAST_MILLIS = 15_000;
     /** Without leases, one clock may run twice as fast as it should, and another clock half as fast. */
@@ -339,7 +341,7 @@ final class Plan {
         cluster.snapshotLogBytes = isLarge ? 64 << 10 : pick(random, 2 << 10, 8 << 10, 64 << 10);
         cluster.snapshotChunkBytes = isLarge ? 64 << 10 : pick(random, 512, 4 << 10);
         cluster.logMemoryBytes = pick(random, 0, 2 << 10, 16 << 10);
-        cluster.maxAppendBytes = pick(random, 512, 9 << 10, 64 << 10);
+        cluster.maxAppendBytes = pick(random, APPEND_MIN_BYTES, 9 << 10, 64 << 10);
         cluster.maxInflightMessages = pick(random, 1, 4, 64);
     }
 

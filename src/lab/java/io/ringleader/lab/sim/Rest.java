@@ -1,13 +1,20 @@
 package io.ringleader.lab.sim;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.summarizingLong;
+
 import io.ringleader.node.status.NodeFacts.Queue;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** Waits until a cluster without faults and clients has come to rest. Fails the run if this takes too long. */
 record Rest(SimCluster cluster) {
     /** No multiple of a heartbeat, so that the looks do not all meet a periodic task. */
     private static final long LOOK_MILLIS = 73;
+
+    private static final long ROUND_TRIP_NANOS = 2_000_000;
 
     void awaitPlacement() {
         await("The replicas are not where the ring wants them: ", new Placement(cluster)::difference, 60_000);
@@ -31,7 +38,22 @@ record Rest(SimCluster cluster) {
         await(
                 "The replicas stay different: ",
                 new Replicas(cluster)::difference,
-                20_000 + cluster.options().slowWorkMillis() + workNanos / 1_000_000);
+                20_000 + cluster.options().slowWorkMillis() + (workNanos + catchUpNanos()) / 1_000_000);
+    }
+
+    /** With the smallest drawn messages, each entry that a follower lacks takes a read, a write, a sync and a round trip. */
+    private long catchUpNanos() {
+        Map<Integer, LongSummaryStatistics> lastIndexes = cluster.nodes().stream()
+                .filter(cluster::isUp)
+                .flatMap(node -> cluster.rafts(node).entrySet().stream())
+                .collect(groupingBy(
+                        Map.Entry::getKey,
+                        summarizingLong(each -> each.getValue().lastIndex())));
+        long lacking = lastIndexes.values().stream()
+                .mapToLong(each -> each.getMax() - each.getMin())
+                .sum();
+        long messages = lacking * Plan.APPEND_MIN_BYTES / cluster.options().maxAppendBytes;
+        return messages * (3 * cluster.options().diskDelayNanos + ROUND_TRIP_NANOS);
     }
 
     /** This may take long: a transaction ends only when all participants are connected and know its outcome. */

@@ -124,6 +124,11 @@ public final class SimProxy {
         return process.isAlive() && !process.isStandingStill();
     }
 
+    /** Returns whether the member is in the {@code --servers} of this proxy, or in the newest ring that it has heard of. */
+    public boolean knows(RingRecord.Member member) {
+        return servers.contains(member.client()) || proxy.facts().nodes().containsKey(member.id());
+    }
+
     public RetainedHeap heap() {
         return RetainedHeap.of(List.of(proxy, process.scheduled()));
     }

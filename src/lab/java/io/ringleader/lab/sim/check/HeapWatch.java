@@ -193,9 +193,11 @@ public final class HeapWatch {
         for (int proxy : cluster.proxies().all()) {
             SimProxy process = cluster.proxies().get(proxy);
             if (process.isAwake()) {
+                long countedBytes = HEAP_PER_COUNTED_BYTE * process.proxy.budgetBytes();
                 process.heap()
                         .byField()
-                        .forEach((field, bytes) -> sizes.put(field + " of proxy " + proxy, new Size(bytes, 0)));
+                        .forEach((field, bytes) ->
+                                sizes.put(field + " of proxy " + proxy, new Size(bytes, countedBytes)));
             }
         }
         return sizes;

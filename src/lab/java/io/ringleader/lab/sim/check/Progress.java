@@ -211,11 +211,14 @@ public final class Progress {
         });
     }
 
-    /** A proxy has links only to members, so it needs a member in the core. */
+    /** A proxy needs a member in the core that it knows. It may have been cut off while all these members were added. */
     private List<Integer> healthyProxies() {
         return cluster.proxies().dependable().stream()
                 .filter(proxy -> scene.troublesOf(proxy, Long.MAX_VALUE).isEmpty()
-                        && core.stream().anyMatch(this::isMember))
+                        && core.stream()
+                                .filter(this::isMember)
+                                .map(cluster::member)
+                                .anyMatch(cluster.proxies().get(proxy)::knows))
                 .toList();
     }
 
