@@ -202,7 +202,7 @@ public final class DamagedFiles {
      * another program has deleted the snapshot, so this method syncs the directories of all groups.
      */
     private void syncEarlierMoves(String directory) throws IOException {
-        List<String> parents = new ArrayList<>(List.of(WriteAheadLog.DIRECTORY));
+        List<String> parents = new ArrayList<>(List.of(WriteAheadLog.DIRECTORY, NodeLoader.SNAPSHOT_DIRECTORY));
         addFiles(NodeLoader.SNAPSHOT_DIRECTORY, parents);
         for (String parent : parents) {
             for (String end : List.of(directory + "/" + parent, parent)) {
