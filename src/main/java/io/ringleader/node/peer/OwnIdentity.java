@@ -22,7 +22,7 @@ public final class OwnIdentity {
     private final int self;
     private final Environment env;
     private final ClusterEntry entry;
-    /** Whether the file and the data directory agree on the addresses of this node and of another node. */
+    /** Whether the file and the data directory agree on the addresses of this node and of another node, if the file has one. */
     private final boolean isAmongSamePeers;
     /** Whether the configuration file has once matched the ring in force, while this node had its present address. */
     private boolean isConfirmed;
@@ -33,8 +33,8 @@ public final class OwnIdentity {
         this.env = env;
         this.entry = entry;
         boolean hasSameAddress = kept.addresses().stream().anyMatch(each -> each.node() == self && isInFile(each));
-        isAmongSamePeers =
-                hasSameAddress && kept.addresses().stream().anyMatch(each -> each.node() != self && isInFile(each));
+        boolean hasSamePeer = kept.addresses().stream().anyMatch(each -> each.node() != self && isInFile(each));
+        isAmongSamePeers = hasSameAddress && (hasSamePeer || config.nodes().size() == 1);
         isConfirmed = hasSameAddress && entry.isEntered() && kept.isConfirmed();
         // A directory is named after its first log, so that a copy from before release 0.6.0 gets the id of its
         // original.
