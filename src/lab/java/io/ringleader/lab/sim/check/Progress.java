@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>every node of the core must serve reads and writes of every partition,
  *   <li>so must every healthy node that reaches a voter in the core, directly or through one other node,
- *   <li>so must every healthy proxy that has started,
+ *   <li>so must every healthy proxy that has started, and could learn of a member in the core,
  *   <li>and terms must stop growing.
  * </ul>
  */
@@ -211,15 +211,18 @@ public final class Progress {
         });
     }
 
-    /** A proxy needs a member in the core that it knows. It may have been cut off while all these members were added. */
+    /** A proxy has links only to members, so it needs a member in the core. */
     private List<Integer> healthyProxies() {
         return cluster.proxies().dependable().stream()
                 .filter(proxy -> scene.troublesOf(proxy, Long.MAX_VALUE).isEmpty()
-                        && core.stream()
-                                .filter(this::isMember)
-                                .map(cluster::member)
-                                .anyMatch(cluster.proxies().get(proxy)::knows))
+                        && core.stream().anyMatch(node -> isMember(node) && !hasMissed(proxy, node)))
                 .toList();
+    }
+
+    /** A proxy that had a trouble may have missed the ring that added this member. */
+    private boolean hasMissed(int proxy, int member) {
+        return !scene.troublesOf(proxy, 0).isEmpty()
+                && !cluster.proxies().get(proxy).knows(cluster.member(member));
     }
 
     private List<Integer> up() {
