@@ -236,7 +236,13 @@ public final class Evictions implements StoreCache.Listener {
         Map<Integer, Shortage> shortages = shortagesByNode();
         shares.onEvictable(mostFreeBytesByPartition(shortages));
         groups.all().forEach(this::releaseWrites);
-        shortages.values().forEach(each -> choose(each.withoutGuesses(shares::knowsSize)));
+        shortages.values().forEach(each -> choose(each.withoutGuesses(this::knowsPresentSize)));
+    }
+
+    /** A new leader may still apply old entries. Suppose the cache was full before a later flush: that size needs no eviction. */
+    private boolean knowsPresentSize(int partition) {
+        return shares.knowsSize(partition)
+                && (!leads(partition) || groups.get(partition).proposals.knowsTime());
     }
 
     /** Forgets the reports about partitions that this node leads now, and the evictions of its earlier terms. */
