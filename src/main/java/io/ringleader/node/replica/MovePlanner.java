@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  *       single step, because four voters survive no more failures than three.
  *   <li><b>A copy that has begun continues.</b> A short failure of a voter or another new replica does not change which
  *       learners are filled.
+ *   <li><b>A group does not shrink onto a silent voter.</b> Suppose five voters shrink to three, one of which has just lost
+ *       its disk: the group would delete two sound replicas, and survive no failure. So it waits until that voter answers or is dead.
  *   <li><b>No zone gets half of the voters on the way.</b> The voter that leaves is in the zone of the voter that
  *       enters. If that is not enough, the group takes all remaining steps at once, or waits until it can.
  * </ul>
@@ -39,7 +41,11 @@ final class MovePlanner {
     }
 
     /** @param differs whether the state of the voter differs from the state of a majority, see {@link ReplicaDigests} */
-    record Voter(long server, VoterState health, boolean differs) {}
+    record Voter(long server, VoterState health, boolean differs) {
+        boolean works() {
+            return health == VoterState.LEADS || health == VoterState.STORES;
+        }
+    }
 
     /**
      * A replica that could become a voter. If a voter is on the same node, the node has lost that voter, for example
@@ -91,8 +97,19 @@ final class MovePlanner {
                         .toList();
                 next = last.size() == wanted.size() ? last : servers(voters);
             }
+            if (shrinksOntoSilentVoter(voters, next)) {
+                next = servers(voters);
+            }
         }
         return new VoterChange(next.stream().sorted().toList(), repairs);
+    }
+
+    /** A step with a learner does not count, because its copy must continue. */
+    private static boolean shrinksOntoSilentVoter(List<Voter> voters, List<Long> next) {
+        return servers(voters).containsAll(next)
+                && voters.stream()
+                        .anyMatch(voter -> voter.health() == VoterState.SILENT && next.contains(voter.server()))
+                && voters.stream().anyMatch(voter -> voter.works() && !next.contains(voter.server()));
     }
 
     private static List<Long> replace(

@@ -79,6 +79,14 @@ class MovePlannerTest {
             return 2 * alive().size() > voters.size();
         }
 
+        /** Returns the state when the silent voters answer again. If they stay silent, they soon count as dead. */
+        State afterSilence() {
+            List<Voter> then = voters.stream()
+                    .map(each -> each.health() == VoterState.SILENT ? voter(each.server(), VoterState.STORES) : each)
+                    .toList();
+            return new State(then, learners, wanted, zones);
+        }
+
         /** Returns the state when the step is complete. */
         State afterStep() {
             List<Long> next = next();
@@ -201,6 +209,9 @@ class MovePlannerTest {
             for (int step = 0; step < NODES && !state.next().equals(state.present()); step++) {
                 state = state.afterStep();
             }
+            if (state.voters().size() > state.wanted().size()) {
+                state = state.afterSilence().afterStep();
+            }
             List<Long> alive = state.alive();
             boolean isAllUsed = state.usableLearners().isEmpty()
                     && state.voters().size() <= state.wanted().size();
@@ -237,6 +248,23 @@ class MovePlannerTest {
     }
 
     // ---- examples
+
+    private static List<Long> shrink(VoterState third, VoterState fifth) {
+        List<Voter> five = List.of(
+                voter(1, VoterState.LEADS),
+                voter(2, VoterState.STORES),
+                voter(3, third),
+                voter(4, VoterState.STORES),
+                voter(5, fifth));
+        return new State(five, List.of(), List.of(1, 2, 3)).next();
+    }
+
+    @Test
+    void aGroupShrinksOnlyOntoVotersThatWork() {
+        assertThat(shrink(VoterState.SILENT, VoterState.STORES)).hasSize(5);
+        assertThat(shrink(VoterState.DEAD, VoterState.STORES)).containsExactly(1L, 2L, 4L);
+        assertThat(shrink(VoterState.STORES, VoterState.SILENT)).containsExactly(1L, 2L, 3L);
+    }
 
     /** Node n is in zone n % 3. The nodes up to {@code left} have left the ring, which does not know their zones. */
     private static State inZones(List<Integer> from, List<Integer> to, int left) {
