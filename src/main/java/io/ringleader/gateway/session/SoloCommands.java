@@ -279,7 +279,8 @@ final class SoloCommands {
     // ---- flush_all
 
     void flushAll(long exptime, boolean isOfOperator, String user, long number) {
-        Runnable flush = () -> flushBySettings(exptime, isOfOperator, user, number);
+        long beganNanos = services.clock().monotonicNanos();
+        Runnable flush = () -> flushBySettings(exptime, isOfOperator, user, number, beganNanos);
         if (isOfOperator && node.isEmpty()) {
             outcomes.setMistake(number, NodeCommands.ONLY_AT_NODES);
         } else if (isOfOperator) {
@@ -289,7 +290,7 @@ final class SoloCommands {
         }
     }
 
-    private void flushBySettings(long exptime, boolean isOfOperator, String user, long number) {
+    private void flushBySettings(long exptime, boolean isOfOperator, String user, long number, long beganNanos) {
         if (!isOfOperator && services.flushScope().isRefused()) {
             outcomes.setMistake(number, "flush_all not allowed");
             return;
@@ -313,7 +314,7 @@ final class SoloCommands {
         int partitions = services.router().partitions();
         Flush flush = new Flush(partitions, number);
         if (partitions > 1 && delay <= 0) {
-            services.transactions().holds.flushAll(command, encoded.length(), flush, number);
+            services.transactions().holds.flushAll(command, encoded.length(), flush, number, beganNanos);
             return;
         }
         for (int each = 0; each < partitions; each++) {

@@ -785,6 +785,10 @@ public final class Coordinator implements TransactionAttempt.Coordinator {
         return HOLDERS + random.nextInt(HOLDERS);
     }
 
+    long timeoutNanos() {
+        return settings.timeoutNanos;
+    }
+
     public int self() {
         return settings.self;
     }

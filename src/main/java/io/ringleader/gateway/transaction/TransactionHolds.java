@@ -241,9 +241,10 @@ public final class TransactionHolds {
      *
      * @param command flushes one partition at once
      * @param client gets a result or a failure for each partition
+     * @param beganNanos when the client began to wait
      */
-    public void flushAll(Encodable command, long commandBytes, ResultHandler client, long slot) {
-        Flush flush = new Flush(command, commandBytes, client, slot);
+    public void flushAll(Encodable command, long commandBytes, ResultHandler client, long slot, long beganNanos) {
+        Flush flush = new Flush(command, commandBytes, client, slot, beganNanos);
         for (int partition = 0; partition < router.partitions(); partition++) {
             hold(partition, flush.holder, FLUSH_MILLIS, flush);
         }
@@ -258,14 +259,17 @@ public final class TransactionHolds {
         private final long commandBytes;
         private final ResultHandler client;
         private final long clientSlot;
+        private final long beganNanos;
         private int missing = router.partitions();
         private int failed;
+        private boolean isAnswered;
 
-        Flush(Encodable command, long commandBytes, ResultHandler client, long clientSlot) {
+        Flush(Encodable command, long commandBytes, ResultHandler client, long clientSlot, long beganNanos) {
             this.command = command;
             this.commandBytes = commandBytes;
             this.client = client;
             this.clientSlot = clientSlot;
+            this.beganNanos = beganNanos;
         }
 
         @Override
@@ -293,6 +297,7 @@ public final class TransactionHolds {
                 Encodable release = out -> TransactionCommands.hold(out, holder, 0);
                 if (failed == 0) {
                     askAll(release, failure -> answer(failure.isPresent()));
+                    limitWaitForRelease();
                 } else {
                     answer(false); // the client has to repeat the command anyway
                     askAll(release, ignored -> {});
@@ -300,11 +305,23 @@ public final class TransactionHolds {
             }
         }
 
+        /** Each step has a timeout of its own. After slow steps, the release must not keep the client waiting beyond two timeouts. */
+        private void limitWaitForRelease() {
+            long leftNanos = beganNanos + 2 * coordinator.timeoutNanos() - clock.monotonicNanos();
+            if (leftNanos < coordinator.timeoutNanos()) {
+                coordinator.after(Math.max(0, leftNanos), () -> answer(true));
+            }
+        }
+
         /**
-         * Sends the client one result for each partition that was flushed. If a hold has ended too early,
+         * Sends the client one result for each partition that was flushed. If a hold may have ended too early,
          * each result is an error.
          */
         private void answer(boolean holdEndedEarly) {
+            if (isAnswered) {
+                return;
+            }
+            isAnswered = true;
             for (int flushed = router.partitions() - failed; flushed > 0; flushed--) {
                 if (!holdEndedEarly) {
                     client.onResult(true, clientSlot, OK, 0, OK.length);

@@ -169,6 +169,22 @@ class StepsTest extends SessionHarness {
     }
 
     @Test
+    void aSlowFlushStopsWaitingForItsReleaseAfterTwoTimeouts() {
+        beginFlush("flush_all\r\n");
+        var holds = List.of(side.next(), side.next());
+        side.world.runMillis(2_500);
+        side.asked.clear();
+        holds.forEach(hold -> side.vote(hold, Vote.YES));
+        var flushes = List.of(side.next(), side.next());
+        side.world.runMillis(2_500);
+        flushes.forEach(flush -> side.answer(flush, Result.OK));
+        side.world.runMillis(900);
+        assertThat(client.heard()).isEmpty();
+        side.world.runMillis(200);
+        assertThat(client.heard()).startsWith("SERVER_ERROR outcome unknown, part of a transaction may be left");
+    }
+
+    @Test
     void aFlushIsNoSuccessIfTransactionsWereLetInTooEarly() {
         beginFlush("flush_all\r\n");
         side.vote(side.next(), Vote.YES);
