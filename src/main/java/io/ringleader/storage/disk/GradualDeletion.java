@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * system would have to wait, even an fsync of another process: some 20 ms for 64 MiB on ext4. So this class deletes
  * only the name at once. A thread then syncs the directory, and shortens the file step by step.
  *
- * <p>The thread frees at most 400 MiB a second, and a node may delete faster. So while the waiting files take more room
- * than the disk has left, this class deletes further files at once. Otherwise deleted files could fill the disk.
+ * <p>The thread frees at most 400 MiB a second, and a node may delete faster. So while the waiting files take more than
+ * half as much room as the disk has left, this class frees files at once. Otherwise deleted files could fill the disk.
  *
  * <p>If the process ends before the thread has finished, the operating system frees the remaining blocks.
  */
@@ -58,7 +58,7 @@ final class GradualDeletion {
 
     void delete(Path path) throws IOException {
         long bytes = Files.size(path);
-        if (bytes <= STEP_BYTES || waitingBytes.get() > usableBytes.getAsLong()) {
+        if (bytes <= STEP_BYTES || isRoomShort(bytes)) {
             Files.delete(path);
             return;
         }
@@ -72,6 +72,11 @@ final class GradualDeletion {
             waitingBytes.addAndGet(bytes);
             THREAD.execute(() -> free(file, bytes, path.getParent()));
         }
+    }
+
+    /** @param moreBytes the size of a file that would have to wait, too */
+    private boolean isRoomShort(long moreBytes) {
+        return waitingBytes.get() + moreBytes > usableBytes.getAsLong() / 2;
     }
 
     /**
@@ -110,7 +115,7 @@ final class GradualDeletion {
             // Until this sync, a power loss may undo the deletion. The file must then still have all its bytes:
             // otherwise the log would seem to be damaged.
             directorySync.sync(directory);
-            for (long size = bytes - STEP_BYTES; size > 0; size -= STEP_BYTES) {
+            for (long size = bytes - STEP_BYTES; size > 0 && !isRoomShort(0); size -= STEP_BYTES) {
                 file.truncate(size);
                 LockSupport.parkNanos(PAUSE_NANOS);
             }

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -129,8 +130,8 @@ class FileDiskTest {
 
     /** The thread hangs at its first file, and syncs the directory once for each file that has waited for it. */
     @ParameterizedTest
-    @CsvSource({"0, 1", "1, 2", "100, 4"})
-    void discardedFilesWaitOnlyWhileTheDiskHasAsMuchRoomAsTheyTake(long roomFiles, int waitingFiles)
+    @CsvSource({"1, 0", "2, 1", "5, 2", "100, 4"})
+    void discardedFilesWaitOnlyWhileTheDiskHasTwiceTheRoomThatTheyTake(long roomFiles, int waitingFiles)
             throws IOException {
         CompletableFuture<Void> resumed = new CompletableFuture<>();
         List<Path> synced = new CopyOnWriteArrayList<>();
@@ -150,10 +151,23 @@ class FileDiskTest {
         assertThat(synced).hasSize(waitingFiles);
     }
 
+    /** A reader keeps the size of the file, so it shows whether the thread has taken any small step. */
+    @Test
+    void aWaitingFileIsFreedAtOnceIfTheDiskHasFilledMeanwhile() throws IOException {
+        writeLarge("large");
+        AtomicLong usableBytes = new AtomicLong(Long.MAX_VALUE);
+        try (FileChannel reader = FileChannel.open(root.resolve("large"))) {
+            new GradualDeletion(usableBytes::get, directory -> usableBytes.set(0)).delete(root.resolve("large"));
+            discardAndAwaitRoom("next");
+            assertThat(usableBytes).as("the file has waited").hasValue(0);
+            assertThat(reader.size()).isEqualTo(LARGE_BYTES);
+        }
+    }
+
     @Test
     void aFreedFileNoLongerCountsAsWaiting() throws IOException {
         List<Path> synced = new CopyOnWriteArrayList<>();
-        GradualDeletion deletion = new GradualDeletion(() -> 0, synced::add);
+        GradualDeletion deletion = new GradualDeletion(() -> 2 * LARGE_BYTES, synced::add);
         for (int i = 0; i < 2; i++) {
             writeLarge("large");
             deletion.delete(root.resolve("large"));
