@@ -115,6 +115,11 @@ final class Batch {
 
     private long sentNanos;
     private long retryNanos;
+    /** When the result of this attempt counts as {@linkplain PartitionQueue#onServed dropped by the relay}. */
+    private long droppedNanos = Long.MAX_VALUE;
+    /** Whether this attempt repeats a dropped read. No other read may overtake this attempt. */
+    boolean repeatsDropped;
+
     int attempts;
     /** How many of the attempts went to a node that another node had named as the leader. */
     int hints;
@@ -297,7 +302,20 @@ final class Batch {
         hintedRelay = Servers.NO_NODE;
         sentNanos = nowNanos;
         retryNanos = Long.MAX_VALUE;
+        repeatsDropped = nowNanos >= droppedNanos;
+        droppedNanos = Long.MAX_VALUE;
         attempts++;
+    }
+
+    /** Called when a request through this relay has succeeded. Earlier requests should have their results at the given time. */
+    void onRelayed(int relay, long id, long dueNanos) {
+        if (via == relay && awaitsResult() && requestId < id) {
+            droppedNanos = Math.min(droppedNanos, dueNanos);
+        }
+    }
+
+    boolean seemsDropped(long nowNanos) {
+        return awaitsResult() && nowNanos >= droppedNanos;
     }
 
     /**

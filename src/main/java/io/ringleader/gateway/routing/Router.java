@@ -178,6 +178,7 @@ public final class Router {
         if (result.status() == BatchResult.Status.OK) {
             if (isLastCopy) {
                 leaders.onServed(batch);
+                batch.queue.onServed(batch, result.requestId(), clock.monotonicNanos());
             }
             onResults(batch, result);
         } else if (isLastCopy) {
@@ -248,6 +249,9 @@ public final class Router {
             fail(batch, batch.reasonForTimeout());
         } else if (leaders.isResultOverdue(batch, nowNanos)) {
             leaders.targetAfterTimeout(batch).ifPresent(target -> attempt(batch, target));
+        } else if (batch.seemsDropped(nowNanos)) {
+            batch.giveUpAttempt("node " + batch.via + " has not passed on the answer");
+            attempt(batch, batch.target);
         } else if (batch.isBackoffOver(nowNanos)) {
             attempt(batch, leaders.targetAfterBackoff(batch));
         }

@@ -127,6 +127,73 @@ class RouterRoutesTest extends RouterHarness {
         assertThat(side.asked).isEmpty();
     }
 
+    /** Lets the client's read wait for a lock behind a relay, and returns the request that waits. */
+    private Asked awaitLockBehindRelay() {
+        side.router.useChannels(() -> true);
+        Asked missed = missTheLeader();
+        takeADetourTo(missed.node());
+        client.heard();
+        client.says("get " + key + "\r\n");
+        Asked first = side.next();
+        if (first.node() == 1) {
+            side.respond(BatchResult.notLeader(first.request().id(), missed.node()));
+            first = side.next();
+        }
+        side.respond(BatchResult.ok(first.request().id(), 0, new byte[0]));
+        Asked waiting = side.next();
+        assertThat(waiting.via()).isNotZero();
+        return waiting;
+    }
+
+    private void anotherClientReads() {
+        side.client().says("get " + side.key(0, 1) + "\r\n");
+    }
+
+    /** Like a relay of release 0.9.0, the test drops the result of the overtaken read. Returns the repeated read. */
+    private Asked overtakeAndDrop() {
+        anotherClientReads();
+        side.answer(side.next(), Result.MISS);
+        side.world.runMillis(80);
+        return side.next();
+    }
+
+    @Test
+    void anOvertakenReadIsRepeatedSoonIfItsRelayDropsTheResult() {
+        Asked waiting = awaitLockBehindRelay();
+        Asked repeated = overtakeAndDrop();
+        assertThat(repeated.via()).isEqualTo(waiting.via());
+        side.answer(repeated, Result.MISS);
+        assertThat(client.heard()).isEqualTo("END\r\n");
+    }
+
+    @Test
+    void noReadOvertakesTheRepetitionOfADroppedRead() {
+        awaitLockBehindRelay();
+        Asked repeated = overtakeAndDrop();
+        anotherClientReads();
+        assertThat(side.asked).isEmpty();
+        side.answer(repeated, Result.MISS);
+        assertThat(side.asked).hasSize(1);
+    }
+
+    @Test
+    void anOvertakenReadMayWaitForItsLockWithoutARepetition() {
+        awaitLockBehindRelay();
+        anotherClientReads();
+        side.answer(side.next(), Result.MISS);
+        side.world.runMillis(55);
+        assertThat(side.asked).isEmpty();
+    }
+
+    @Test
+    void aSlowRelayedReadIsNotRepeatedUnlessItWasOvertaken() {
+        awaitLockBehindRelay();
+        anotherClientReads();
+        side.next();
+        side.world.runMillis(ClientSide.ATTEMPT_MILLIS - 20);
+        assertThat(side.asked).isEmpty();
+    }
+
     @Test
     void theRouterDoesNotWaitForASilentNode() {
         Asked first = sendSet();
