@@ -194,7 +194,9 @@ final class Recheck implements ResultHandler {
         then = null;
         plan = null;
         if (once != null) {
-            once.accept(new Finding(stale, versions, !hasReserved && versions.size() == keys.size(), hasReserved));
+            // A read through the log has no result if its lock is too old, even if the key is still readable.
+            boolean wereFree = !hasReserved && reserving.isEmpty() && versions.size() == keys.size();
+            once.accept(new Finding(stale, versions, wereFree, hasReserved));
         }
     }
 }

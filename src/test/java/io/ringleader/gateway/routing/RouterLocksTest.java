@@ -3,12 +3,14 @@ package io.ringleader.gateway.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.gateway.BatchResult;
+import io.ringleader.node.Bank;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.store.DuplicateTable;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Result;
+import io.ringleader.store.command.Vote;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +67,24 @@ class RouterLocksTest extends RouterHarness {
         for (int i = 0; i < 100; i++) {
             side.client().says("set " + key + " 0 0 5000\r\n" + "v".repeat(5_000) + "\r\n");
         }
+    }
+
+    /** A key that a transaction only checks stays readable, so only the read through the log meets the lock. */
+    @Test
+    void aTransactionBlamesNoPauseForTheOldLockOfACheckedKey() {
+        client.says(Bank.transaction("delete " + key) + "\r\n");
+        answerAttempts(ClientSide.COMMAND_TIMEOUT_MILLIS + 500, asked -> {
+            if (asked.request().commandCount() == 0) {
+                stop(asked);
+            } else if (!asked.request().write()) {
+                side.answer(asked, Result.MISS);
+            } else if (asked.op() == Op.PREPARE) {
+                side.vote(asked, Vote.BUSY);
+            } else {
+                side.answer(asked, Result.LOCKED);
+            }
+        });
+        assertThat(client.heard()).contains("other transactions hold its keys");
     }
 
     @Test
