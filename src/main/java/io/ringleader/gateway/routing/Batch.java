@@ -110,16 +110,16 @@ final class Batch {
     /** By node: until when this batch avoids the node, because the node could not be reached or did not answer. */
     private final Map<Integer, Long> avoidedUntilNanos = new HashMap<>();
 
+    /** The last request of this batch that a later read has overtaken at a suspected relay; usually null. */
+    OvertakenReads.Request overtaken;
+    /** The id of the request that has repeated a {@linkplain OvertakenReads dropped read}; usually 0. */
+    private long repetitionId;
+
     /** Whether the batch has waited for more than half of its time behind earlier batches. */
     private boolean beganLate;
 
     private long sentNanos;
     private long retryNanos;
-    /** When the result of this attempt counts as {@linkplain PartitionQueue#onServed dropped by the relay}. */
-    private long droppedNanos = Long.MAX_VALUE;
-    /** Whether this attempt repeats a dropped read. No other read may overtake this attempt. */
-    boolean repeatsDropped;
-
     int attempts;
     /** How many of the attempts went to a node that another node had named as the leader. */
     int hints;
@@ -302,20 +302,7 @@ final class Batch {
         hintedRelay = Servers.NO_NODE;
         sentNanos = nowNanos;
         retryNanos = Long.MAX_VALUE;
-        repeatsDropped = nowNanos >= droppedNanos;
-        droppedNanos = Long.MAX_VALUE;
         attempts++;
-    }
-
-    /** Called when a request through this relay has succeeded. Earlier requests should have their results at the given time. */
-    void onRelayed(int relay, long id, long dueNanos) {
-        if (via == relay && awaitsResult() && requestId < id) {
-            droppedNanos = Math.min(droppedNanos, dueNanos);
-        }
-    }
-
-    boolean seemsDropped(long nowNanos) {
-        return awaitsResult() && nowNanos >= droppedNanos;
     }
 
     /**
@@ -467,6 +454,27 @@ final class Batch {
 
     boolean awaitsResult() {
         return requestId != 0;
+    }
+
+    boolean awaitsResultBefore(long laterId) {
+        return awaitsResult() && requestId < laterId;
+    }
+
+    void onOvertaken(long dueNanos) {
+        overtaken = new OvertakenReads.Request(requestId, via, dueNanos);
+    }
+
+    boolean isOvertaken() {
+        return overtaken != null && overtaken.id() == requestId;
+    }
+
+    /** Called after the attempt has begun. */
+    void markRepetitionOfDroppedRead() {
+        repetitionId = requestId;
+    }
+
+    boolean repeatsDroppedRead() {
+        return awaitsResult() && requestId == repetitionId;
     }
 
     boolean awaitsResultFrom(int node) {

@@ -4,7 +4,6 @@ import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.isAudited;
 import static io.ringleader.invariant.Invariant.require;
 
-import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.DuplicateTable;
@@ -178,13 +177,8 @@ final class PartitionQueue {
      * @param hasChannels whether all nodes accept several batches of writes in flight
      */
     Batch takeNext(boolean hasChannels, Clock clock, RouterSettings settings) {
-        if (write && !inFlight.isEmpty() && !(hasChannels && mayUseAnotherChannel())) {
+        if (write ? !inFlight.isEmpty() && !(hasChannels && mayUseAnotherChannel()) : repeatsDroppedRead()) {
             return null;
-        }
-        for (Batch batch : inFlight) {
-            if (batch.repeatsDropped) {
-                return null;
-            }
         }
         if (needsFence) {
             sequence += DuplicateTable.FENCE;
@@ -216,6 +210,15 @@ final class PartitionQueue {
             }
         }
         return !needsFence && inFlight.size() < ChannelIds.CHANNELS;
+    }
+
+    private boolean repeatsDroppedRead() {
+        for (Batch batch : inFlight) {
+            if (batch.repeatsDroppedRead()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Batch takeUsual(long joiningMaxBytes) {
@@ -289,18 +292,6 @@ final class PartitionQueue {
     private boolean isOnUsualRoute(Batch batch) {
         return batch.isInFirstDirectAttempt()
                 || (ofTransactions && batch.isInFirstAttempt() && !batch.hasGivenUpWrite());
-    }
-
-    /**
-     * Called when the last request of a batch has succeeded. A relay of release 0.9.0 or earlier then drops the results of
-     * all earlier reads, such as a read that waits for a lock. The gateway does not know the release of a relay. So the router
-     * repeats such a read when its result is overdue, and sends no further reads until the read has its result.
-     */
-    void onServed(Batch served, long requestId, long nowNanos) {
-        if (!write && served.via != Servers.NO_NODE) {
-            long dueNanos = nowNanos + served.attemptAgeNanos(nowNanos) + RoundTrips.LOCK_NANOS;
-            inFlight.forEach(batch -> batch.onRelayed(served.via, requestId, dueNanos));
-        }
     }
 
     /**

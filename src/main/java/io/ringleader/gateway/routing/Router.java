@@ -178,8 +178,8 @@ public final class Router {
         if (result.status() == BatchResult.Status.OK) {
             if (isLastCopy) {
                 leaders.onServed(batch);
-                batch.queue.onServed(batch, result.requestId(), clock.monotonicNanos());
             }
+            routes.overtakenReads.onServed(batch, result.requestId(), clock.monotonicNanos());
             onResults(batch, result);
         } else if (isLastCopy) {
             onRefusal(batch, result);
@@ -249,9 +249,10 @@ public final class Router {
             fail(batch, batch.reasonForTimeout());
         } else if (leaders.isResultOverdue(batch, nowNanos)) {
             leaders.targetAfterTimeout(batch).ifPresent(target -> attempt(batch, target));
-        } else if (batch.seemsDropped(nowNanos)) {
+        } else if (routes.overtakenReads.seemsDropped(batch, nowNanos)) {
             batch.giveUpAttempt("node " + batch.via + " has not passed on the answer");
             attempt(batch, batch.target);
+            batch.markRepetitionOfDroppedRead();
         } else if (batch.isBackoffOver(nowNanos)) {
             attempt(batch, leaders.targetAfterBackoff(batch));
         }

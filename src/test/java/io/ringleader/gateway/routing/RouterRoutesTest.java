@@ -187,9 +187,25 @@ class RouterRoutesTest extends RouterHarness {
 
     @Test
     void aSlowRelayedReadIsNotRepeatedUnlessItWasOvertaken() {
-        awaitLockBehindRelay();
+        Asked waiting = awaitLockBehindRelay();
         anotherClientReads();
         side.next();
+        side.answer(waiting, Result.MISS);
+        side.world.runMillis(ClientSide.ATTEMPT_MILLIS - 20);
+        assertThat(side.asked).isEmpty();
+    }
+
+    @Test
+    void aRelayThatHasReturnedAnOvertakenReadGetsNoMoreRepetitions() {
+        Asked waiting = awaitLockBehindRelay();
+        overtakeAndDrop();
+        side.answer(waiting, Result.MISS);
+        assertThat(client.heard()).isEqualTo("END\r\n");
+        client.says("get " + key + "\r\n");
+        side.respond(BatchResult.ok(side.next().request().id(), 0, new byte[0]));
+        side.next();
+        anotherClientReads();
+        side.answer(side.next(), Result.MISS);
         side.world.runMillis(ClientSide.ATTEMPT_MILLIS - 20);
         assertThat(side.asked).isEmpty();
     }
