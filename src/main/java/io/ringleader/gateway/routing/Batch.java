@@ -110,10 +110,11 @@ final class Batch {
     /** By node: until when this batch avoids the node, because the node could not be reached or did not answer. */
     private final Map<Integer, Long> avoidedUntilNanos = new HashMap<>();
 
-    /** The last request of this batch that a later read has overtaken at a suspected relay; usually null. */
-    OvertakenReads.Request overtaken;
-    /** The id of the request that has repeated a {@linkplain OvertakenReads dropped read}; usually 0. */
-    private long repetitionId;
+    // The requests of this batch that later reads have overtaken at a suspected relay. Both are usually null.
+    OvertakenReads.Request firstOvertaken;
+    OvertakenReads.Request lastOvertaken;
+    /** Whether this batch repeats a {@linkplain OvertakenReads dropped read}, so that no new batch may start. */
+    boolean blocksReads;
 
     /** Whether the batch has waited for more than half of its time behind earlier batches. */
     private boolean beganLate;
@@ -460,21 +461,26 @@ final class Batch {
         return awaitsResult() && requestId < laterId;
     }
 
-    void onOvertaken(long dueNanos) {
-        overtaken = new OvertakenReads.Request(requestId, via, dueNanos);
+    void onOvertaken(long nowNanos, long waitNanos) {
+        lastOvertaken = new OvertakenReads.Request(requestId, via, nowNanos, waitNanos);
+        firstOvertaken = firstOvertaken == null ? lastOvertaken : firstOvertaken;
     }
 
     boolean isOvertaken() {
-        return overtaken != null && overtaken.id() == requestId;
+        return lastOvertaken != null && lastOvertaken.id() == requestId;
     }
 
-    /** Called after the attempt has begun. */
-    void markRepetitionOfDroppedRead() {
-        repetitionId = requestId;
+    /** Prepares the repetition of a read whose result the relay seems to have dropped. */
+    void giveUpDroppedRead() {
+        giveUpAttempt("node " + via + " has not passed on the answer");
+        blocksReads = true;
     }
 
-    boolean repeatsDroppedRead() {
-        return awaitsResult() && requestId == repetitionId;
+    /** Ends the block if no lock can explain the missing result. Returns whether the block has ended now. */
+    boolean tryToUnblockReads(long nowNanos) {
+        boolean ends = blocksReads && (!awaitsResult() || attemptAgeNanos(nowNanos) >= lastOvertaken.waitNanos());
+        blocksReads &= !ends;
+        return ends;
     }
 
     boolean awaitsResultFrom(int node) {
@@ -630,6 +636,7 @@ final class Batch {
         byte[] rest = Arrays.copyOfRange(bytes, cursor.position() - headerBytes(), bytes.length);
         System.arraycopy(bytes, 0, rest, 0, headerBytes());
         bytes = rest;
+        blocksReads = false;
         if (queue.write) {
             // The remaining commands were certainly not applied yet. If an earlier copy of the batch arrives late, the
             // partition ignores the copy, because it has already applied a batch with that number.

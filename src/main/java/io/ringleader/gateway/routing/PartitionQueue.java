@@ -177,7 +177,7 @@ final class PartitionQueue {
      * @param hasChannels whether all nodes accept several batches of writes in flight
      */
     Batch takeNext(boolean hasChannels, Clock clock, RouterSettings settings) {
-        if (write ? !inFlight.isEmpty() && !(hasChannels && mayUseAnotherChannel()) : repeatsDroppedRead()) {
+        if (write ? !inFlight.isEmpty() && !(hasChannels && mayUseAnotherChannel()) : areReadsBlocked()) {
             return null;
         }
         if (needsFence) {
@@ -212,9 +212,9 @@ final class PartitionQueue {
         return !needsFence && inFlight.size() < ChannelIds.CHANNELS;
     }
 
-    private boolean repeatsDroppedRead() {
+    private boolean areReadsBlocked() {
         for (Batch batch : inFlight) {
-            if (batch.repeatsDroppedRead()) {
+            if (batch.blocksReads) {
                 return true;
             }
         }

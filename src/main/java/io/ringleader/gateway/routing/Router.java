@@ -176,10 +176,11 @@ public final class Router {
         }
         boolean isLastCopy = batch.onResult(result.requestId());
         if (result.status() == BatchResult.Status.OK) {
+            routes.overtakenReads.onResult(batch, result.requestId());
             if (isLastCopy) {
                 leaders.onServed(batch);
+                routes.overtakenReads.onServed(batch, result.requestId(), clock.monotonicNanos());
             }
-            routes.overtakenReads.onServed(batch, result.requestId(), clock.monotonicNanos());
             onResults(batch, result);
         } else if (isLastCopy) {
             onRefusal(batch, result);
@@ -245,14 +246,16 @@ public final class Router {
     }
 
     private void checkTimeouts(Batch batch, long nowNanos) {
+        if (batch.tryToUnblockReads(nowNanos)) {
+            queues.touch(batch.queue);
+        }
         if (nowNanos >= batch.deadlineNanos) {
             fail(batch, batch.reasonForTimeout());
         } else if (leaders.isResultOverdue(batch, nowNanos)) {
             leaders.targetAfterTimeout(batch).ifPresent(target -> attempt(batch, target));
         } else if (routes.overtakenReads.seemsDropped(batch, nowNanos)) {
-            batch.giveUpAttempt("node " + batch.via + " has not passed on the answer");
+            batch.giveUpDroppedRead();
             attempt(batch, batch.target);
-            batch.markRepetitionOfDroppedRead();
         } else if (batch.isBackoffOver(nowNanos)) {
             attempt(batch, leaders.targetAfterBackoff(batch));
         }

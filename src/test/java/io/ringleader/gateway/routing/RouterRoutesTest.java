@@ -177,6 +177,15 @@ class RouterRoutesTest extends RouterHarness {
     }
 
     @Test
+    void aSlowRepetitionBlocksOtherReadsOnlyAsLongAsALockWould() {
+        awaitLockBehindRelay();
+        overtakeAndDrop();
+        anotherClientReads();
+        side.world.runMillis(70);
+        assertThat(side.asked).hasSize(1);
+    }
+
+    @Test
     void anOvertakenReadMayWaitForItsLockWithoutARepetition() {
         awaitLockBehindRelay();
         anotherClientReads();
