@@ -111,11 +111,12 @@ class PoliteStopTest {
         assertThat(stop(server)).isLessThan(PROMPT_MILLIS);
     }
 
+    /** The request never ends. If a packet ended between two requests, the server could rightly close the connection there. */
     @ParameterizedTest
     @EnumSource
     void aClientThatNeverStopsSendingIsCutOffHalfwayAndLogged(Server server) {
         TextClient client = client(server);
-        client.sendOnly("set k 0 0 1 noreply\r\n");
+        client.sendOnly("set k 0 0 1000 noreply\r\n");
         sendForever(client);
         cluster.runMillis(10);
         assertThat(stop(server)).isBetween(halfwayMillis(server), halfwayMillis(server) + PROMPT_MILLIS);
@@ -124,7 +125,7 @@ class PoliteStopTest {
 
     private void sendForever(TextClient client) {
         if (!client.isClosed()) {
-            client.sendOnly("v\r\nset k 0 0 1 noreply\r\n");
+            client.sendOnly("v");
             cluster.world().after(50, () -> sendForever(client));
         }
     }
