@@ -11,6 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a proxy answers within 500 ms, even if a node is killed at the worst moment of a restart. */
 class RestartsTest {
@@ -28,9 +29,11 @@ class RestartsTest {
         }
     }
 
-    @Test
-    void aKillWhileALeadershipReturnsDelaysWritesOnlyBriefly() {
-        Restarts restarts = start(1, 3);
+    /** The seed decides whether the target dies before it learns of the transfer, so one seed may miss that case. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void aKillWhileALeadershipReturnsDelaysWritesOnlyBriefly(long seed) {
+        Restarts restarts = start(seed, 3);
         boolean isReached = restarts.killInTransfer(Cause.RETURN, Moment.BEGUN, Victim.TARGET);
         assertThat(isReached).isTrue();
         requireShortWaits();
