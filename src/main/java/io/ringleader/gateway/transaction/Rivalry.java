@@ -27,6 +27,8 @@ final class Rivalry {
     private static final int VAIN_TRIES_MAX = 3;
     /** A transaction also counts as old after this many losses. With short rounds, it would otherwise lose hundreds of times. */
     private static final int OLD_LOSSES = 12;
+    /** Losses count only from this age. Before it, a transaction merely waits for the turns of two other gateways to end. */
+    private static final long OLD_MIN_NANOS = 2 * TURN_MIN_NANOS;
 
     // Shares of the timeout
     private static final double RECHECK_MAX = 0.1;
@@ -100,7 +102,8 @@ final class Rivalry {
     }
 
     boolean isOld(long nowNanos) {
-        return losses >= OLD_LOSSES || nowNanos - beganNanos >= OLD * timeoutNanos;
+        long ageNanos = nowNanos - beganNanos;
+        return (losses >= OLD_LOSSES && ageNanos >= OLD_MIN_NANOS) || ageNanos >= OLD * timeoutNanos;
     }
 
     /** Returns whether only a few attempts may be left. An attempt and its {@link Recheck} can take two rounds and a tenth of the timeout. */

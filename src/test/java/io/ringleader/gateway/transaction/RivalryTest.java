@@ -9,7 +9,7 @@ class RivalryTest {
     private static final long MILLI = 1_000_000;
 
     @ParameterizedTest
-    @CsvSource({"11, 5, false", "12, 5, true", "2, 800, true"})
+    @CsvSource({"11, 30, false", "12, 30, true", "40, 5, false", "48, 5, true", "2, 800, true"})
     void aTransactionIsOldAfterManyShortRoundsOrFewLongRounds(int losses, long roundMillis, boolean isOld) {
         Rivalry rivalry = new Rivalry(0, 5_000 * MILLI);
         long roundNanos = roundMillis * MILLI;
