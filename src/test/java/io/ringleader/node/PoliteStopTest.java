@@ -117,16 +117,26 @@ class PoliteStopTest {
     void aClientThatNeverStopsSendingIsCutOffHalfwayAndLogged(Server server) {
         TextClient client = client(server);
         client.sendOnly("set k 0 0 1000 noreply\r\n");
-        sendForever(client);
+        sendForever(client, "v");
         cluster.runMillis(10);
         assertThat(stop(server)).isBetween(halfwayMillis(server), halfwayMillis(server) + PROMPT_MILLIS);
         assertThat(log.warnings()).singleElement().asString().startsWith(DROPPED);
     }
 
-    private void sendForever(TextClient client) {
+    @ParameterizedTest
+    @EnumSource
+    void endlessNewRequestsDelayTheStopAtMostUntilHalfway(Server server) {
+        TextClient client = client(server);
+        client.sendOnly("set k 0 0 1 noreply\r\n");
+        sendForever(client, "v\r\nset k 0 0 1 noreply\r\n");
+        cluster.runMillis(10);
+        assertThat(stop(server)).isLessThanOrEqualTo(halfwayMillis(server) + PROMPT_MILLIS);
+    }
+
+    private void sendForever(TextClient client, String text) {
         if (!client.isClosed()) {
-            client.sendOnly("v");
-            cluster.world().after(50, () -> sendForever(client));
+            client.sendOnly(text);
+            cluster.world().after(50, () -> sendForever(client, text));
         }
     }
 
