@@ -24,7 +24,7 @@ final class PrepareOrder {
     private static final int[] NONE = {};
 
     private final TransactionPlan plan;
-    /** The partitions in which an attempt has met a lock, apart from those that have become calm. */
+    /** The partitions in which an attempt has met a lock. {@link #forgetLowestIfCalm} removes a partition again. */
     private final BitSet contended = new BitSet(0);
 
     /**

@@ -27,7 +27,7 @@ final class Rivalry {
     private static final int VAIN_TRIES_MAX = 3;
     /** A transaction also counts as old after this many losses. With short rounds, it would otherwise lose hundreds of times. */
     private static final int OLD_LOSSES = 12;
-    /** Losses count only from this age. Before it, a transaction merely waits for the turns of two other gateways to end. */
+    /** Losses count only from this age, because a younger transaction may just wait for the turns of two gateways. */
     private static final long OLD_MIN_NANOS = 2 * TURN_MIN_NANOS;
 
     // Shares of the timeout
