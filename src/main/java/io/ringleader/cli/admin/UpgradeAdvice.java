@@ -3,6 +3,7 @@ package io.ringleader.cli.admin;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.net.peer.ClusterVersion;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -16,9 +17,12 @@ import java.util.Optional;
 public record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
     /** A follower may lack this many entries, because in a busy cluster some entries are always on their way. */
     private static final long LAG_MAX_ENTRIES = 1_000;
-    /** Compares the lengths first, so that 0.10.0 follows 0.9.0. */
-    private static final Comparator<String> OLDEST_FIRST =
+    /** Compares the lengths first, so that 10 follows 9. */
+    private static final Comparator<String> LOWEST_FIRST =
             Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
+    /** Compares releases number by number, so that 0.10.0 is between 0.9.0 and 1.0.0. */
+    private static final Comparator<String> OLDEST_FIRST =
+            (one, other) -> Arrays.compare(one.split("\\.", -1), other.split("\\.", -1), LOWEST_FIRST);
 
     /**
      * Returns a refusal if the cluster uses formats that this program cannot read. The releases of the nodes do not

@@ -80,6 +80,13 @@ class UpgradeAdviceTest {
     }
 
     @Test
+    void theFirstNumberOfAReleaseCountsMost() {
+        nodes.set(1, node(2, "1.0.0", "old"));
+        nodes.set(2, node(3, "0.10.0", "old"));
+        assertThat(advice(true)).endsWith("for example node 2.");
+    }
+
+    @Test
     void aMissingNodeIsWarnedOfEvenIfAllOtherNodesAreNew() {
         nodes.set(1, node(2, "0.3.0", "new"));
         nodes.set(2, node(3, "", ""));
