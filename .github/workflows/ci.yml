@@ -29,7 +29,7 @@ jobs:
         uses: actions/cache@v5
         with:
           path: target/releases/*.jar
-          key: releases-${{ matrix.java }}-${{ hashFiles('.ci/run', 'src/lab/bin/release-jar.sh') }}
+          key: releases-${{ matrix.java }}-${{ hashFiles('src/test/resources/releases.txt', 'src/lab/bin/release-jar.sh') }}
       # Root must use the runner's Maven repository, because only that repository is cached. mvn.sh adds its own options.
       - name: Run .ci/run
         run: >

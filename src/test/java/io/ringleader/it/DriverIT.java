@@ -46,7 +46,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the library's driver in processes of {@link RegisterServer}. -Ddriver.seed repeats the faults of a run. */
 class DriverIT {
@@ -128,11 +128,15 @@ class DriverIT {
         assertThat(host.output()).contains("Replica 3 has all commands: true");
     }
 
+    static List<EarlierRelease> releasesWithDriver() {
+        return EarlierRelease.since("0.5.0");
+    }
+
     @ParameterizedTest
-    @CsvSource({"f324e32c, false", "dc3a17da, true", "108eb9ce, true", "0994f9ee, true", "e0efea9b, true"})
-    void aGroupOfAnEarlierReleaseIsUpgradedReplicaByReplica(String commit, boolean hasSubmit) throws Exception {
-        oldReplicasSubmit = hasSubmit;
-        startGroupAndClients(EarlierRelease.jar(commit));
+    @MethodSource("releasesWithDriver")
+    void aGroupOfAnEarlierReleaseIsUpgradedReplicaByReplica(EarlierRelease release) throws Exception {
+        oldReplicasSubmit = EarlierRelease.since("0.6.0").contains(release);
+        startGroupAndClients(release.jar());
         int leader = findLeader();
         int follower = leader % 3 + 1;
         upgrade(follower); // a new replica follows an old leader

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node finds files that another release of Ringleader has written. */
 class OtherReleaseIT {
@@ -23,6 +22,10 @@ class OtherReleaseIT {
 
     static List<Path> releases() throws IOException {
         return KeptFiles.ofAllReleases();
+    }
+
+    static List<EarlierRelease> releasesWithTrash() {
+        return EarlierRelease.since("0.5.0");
     }
 
     @ParameterizedTest
@@ -49,7 +52,7 @@ class OtherReleaseIT {
         ProcessCluster cluster =
                 ProcessCluster.alone(processes, Map.of("cluster.name", "\"kept\"", "cluster.partitions", 2));
         Path kept = processes.directory();
-        KeptFiles.unpack(KeptFiles.cache("52385c93"), kept);
+        KeptFiles.unpack(KeptFiles.cache(EarlierRelease.of("0.4.0").commit()), kept);
         Files.move(kept.resolve("data"), cluster.node(1).data);
         try (SocketClient client = cluster.start().node(1).connect()) {
             assertThat(client.get("plain")).contains("world");
@@ -59,18 +62,18 @@ class OtherReleaseIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"f324e32c", "dc3a17da", "108eb9ce", "0994f9ee", "e0efea9b"})
+    @MethodSource("releasesWithTrash")
     @Timeout(120)
-    void theTrashAndTheAppliedSettingsOfAnEarlierReleaseStay(String commit) throws IOException {
+    void theTrashAndTheAppliedSettingsOfAnEarlierReleaseStay(EarlierRelease release) throws IOException {
         ProcessCluster cluster = ProcessCluster.alone(
                 processes,
                 Map.of("cluster.name", "\"kept\"", "cluster.partitions", 2, "cache.prefixes", "[\"page:\"]"));
         ProcessNode node = cluster.node(1);
         Path kept = processes.directory();
-        KeptFiles.unpack(KeptFiles.trash(commit), kept);
+        KeptFiles.unpack(KeptFiles.trash(release.commit()), kept);
         Files.move(kept.resolve("data"), node.data);
         cluster.start();
-        if (!commit.equals("e0efea9b")) { // its data has the newest version of the cluster already
+        if (release.hasOlderProtocol()) {
             node.awaitLog("All nodes run release");
         }
         Processes.Ended backup = processes.ringleader(
@@ -83,22 +86,11 @@ class OtherReleaseIT {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "27d0ef0",
-                "fabe4457",
-                "6a22e7f2",
-                "52385c93",
-                "f324e32c",
-                "dc3a17da",
-                "108eb9ce",
-                "0994f9ee",
-                "e0efea9b"
-            })
+    @MethodSource("io.ringleader.it.EarlierRelease#all")
     @Timeout(300)
-    void aClusterGoesOnWithAllItemsOfAnEarlierOne(String commit) throws Exception {
-        ProcessCluster cluster =
-                ProcessCluster.ofEarlierRelease(processes, commit, Map.of()).start();
+    void aClusterGoesOnWithAllItemsOfAnEarlierOne(EarlierRelease release) throws Exception {
+        ProcessCluster cluster = ProcessCluster.ofEarlierRelease(processes, release.commit(), Map.of())
+                .start();
         EarlierItems items = EarlierItems.read(cluster.directory.resolve("items.json"));
         for (ProcessNode node : cluster.nodes) {
             try (SocketClient client = node.connect()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.SocketClient;
 import io.ringleader.lab.faults.jepsen.ClientLoad;
+import io.ringleader.net.peer.ClusterVersion;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -19,19 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Clusters of earlier releases are upgraded node by node, while clients work. */
 class UpgradeIT {
-    private static final String LAST_RELEASE = "e0efea9b";
-    private static final String RELEASE_0_8 = "0994f9ee";
-    private static final String RELEASE_0_7 = "108eb9ce";
-    private static final String RELEASE_0_6 = "dc3a17da";
-    private static final String RELEASE_0_5 = "f324e32c";
-    private static final String RELEASE_0_4 = "52385c93";
-    private static final String RELEASE_0_3 = "6a22e7f2";
     /** The oldest release that can be upgraded node by node. */
-    private static final String OLDEST_RELEASE = "fabe4457";
+    private static final EarlierRelease OLDEST_RELEASE = EarlierRelease.of("0.2.0");
 
     private static final Duration SOON = Duration.ofSeconds(60);
     /** The number of answers that each client receives between two steps. */
@@ -64,11 +58,14 @@ class UpgradeIT {
     private ProcessCluster cluster;
     private List<ClientLoad> loads;
 
+    static List<EarlierRelease> releasesWithProxies() {
+        return EarlierRelease.since("0.8.0");
+    }
+
     @Test
     @Timeout(600)
     void clientsOfNodesAndOfOldAndNewProxiesNoticeNothingOfAnUpgradeWithFaults() throws Exception {
-        Path before = EarlierRelease.jar(LAST_RELEASE);
-        Path release08 = EarlierRelease.jar(RELEASE_0_8);
+        Path before = EarlierRelease.last().jar();
         Map<String, Object> withCache = new HashMap<>(SETTINGS);
         withCache.putAll(Map.of(
                 "cluster.allow_proxies",
@@ -82,11 +79,7 @@ class UpgradeIT {
         cluster = new ProcessCluster(processes, withCache);
         cluster.nodes.forEach(node -> node.withJar(before));
         cluster.start();
-        ProcessProxy[] proxies = {
-            new ProcessProxy(processes, release08, cluster.clientAddresses()),
-            new ProcessProxy(processes, before, cluster.clientAddresses()),
-            new ProcessProxy(processes, cluster.clientAddresses())
-        };
+        ProcessProxy[] proxies = startProxyOfEachRelease();
         awaitLeader(cluster.node(1)); // otherwise the first transfers of leaderships would delay expiry, like a step
         long setNanos = System.nanoTime();
         try (SocketClient client = cluster.node(2).connect()) {
@@ -116,9 +109,9 @@ class UpgradeIT {
         });
 
         upgrade(cluster.node(3));
-        upgrade(cluster.node(2));
-        install(cluster.node(3), before); // both releases have the same formats, so the way back stays open
+        install(cluster.node(3), before); // a new node may go back while an old node runs
         upgrade(cluster.node(3));
+        upgrade(cluster.node(2));
         step("after the upgrade a node dies", cluster.node(2), () -> {
             cluster.node(2).kill();
             cluster.node(2).start();
@@ -126,14 +119,14 @@ class UpgradeIT {
 
         requireRightAnswers();
         requireTimeToLive(setNanos);
-        requireNoWayBack(release08);
+        requireNoWayBack(EarlierRelease.lastWithOlderProtocol().jar());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_0_8, LAST_RELEASE})
+    @MethodSource("releasesWithProxies")
     @Timeout(200)
-    void aNewProxyHidesTheDeathOfAnOldLeader(String commit) throws Exception {
-        Path before = EarlierRelease.jar(commit);
+    void aNewProxyHidesTheDeathOfAnOldLeader(EarlierRelease release) throws Exception {
+        Path before = release.jar();
         cluster = new ProcessCluster(processes, Map.of("cluster.allow_proxies", true));
         cluster.nodes.forEach(node -> node.withJar(before));
         ProcessProxy proxy = new ProcessProxy(processes, cluster.clientAddresses());
@@ -153,15 +146,12 @@ class UpgradeIT {
     @Test
     @Timeout(600)
     void locksHoldWhenLeadersOfSeveralReleasesTakeTurns() throws Exception {
-        Path before = EarlierRelease.jar(OLDEST_RELEASE);
-        Path release03 = EarlierRelease.jar(RELEASE_0_3);
-        Path release04 = EarlierRelease.jar(RELEASE_0_4);
-        Path release05 = EarlierRelease.jar(RELEASE_0_5);
-        Path release06 = EarlierRelease.jar(RELEASE_0_6);
-        Path release07 = EarlierRelease.jar(RELEASE_0_7);
-        Path release08 = EarlierRelease.jar(RELEASE_0_8);
+        for (EarlierRelease release : EarlierRelease.since(OLDEST_RELEASE.number())) {
+            release.jar(); // a build between two steps would use up the time of the locks
+        }
+        Path before = OLDEST_RELEASE.jar();
         // no node has run for hours, so the partitions' own time is far behind the clock of the machine
-        cluster = ProcessCluster.ofEarlierRelease(processes, OLDEST_RELEASE, SETTINGS);
+        cluster = ProcessCluster.ofEarlierRelease(processes, OLDEST_RELEASE.commit(), SETTINGS);
         ProcessNode upgraded = cluster.node(1);
         cluster.nodes.forEach(ProcessNode::allowingProxies);
         cluster.others(upgraded).forEach(node -> node.withJar(before));
@@ -179,19 +169,23 @@ class UpgradeIT {
         requireLocked("new", "old");
 
         startLoads(load("mixed", 4));
-        install(cluster.node(2), release03);
-        install(cluster.node(3), release04);
+        install(cluster.node(2), EarlierRelease.of("0.3.0").jar());
+        install(cluster.node(3), EarlierRelease.of("0.4.0").jar());
         upgrade(cluster.node(2));
         cluster.node(2).awaitLog("All nodes run release 0.4.0 or later");
-        install(cluster.node(3), release05);
-        install(cluster.node(3), release06);
+        install(cluster.node(3), EarlierRelease.of("0.5.0").jar());
+        install(cluster.node(3), EarlierRelease.of("0.6.0").jar());
         ProcessProxy proxy = new ProcessProxy(processes, cluster.clientAddresses());
-        install(cluster.node(3), release07);
+        install(cluster.node(3), EarlierRelease.of("0.7.0").jar());
         proxy.awaitReadyz(
                 "503",
                 cluster.node(1).clientPort + ": the nodes have not agreed on their version yet",
                 cluster.node(3).clientPort + ": it is an older node");
-        install(cluster.node(2), release08); // a new node may go back while an old node runs
+        install(cluster.node(2), EarlierRelease.of("0.8.0").jar()); // a new node may go back while an old node runs
+        for (EarlierRelease release : EarlierRelease.since("0.9.0")) {
+            install(cluster.node(3), release.jar());
+            requireService(proxy);
+        }
         upgrade(cluster.node(3));
         upgrade(cluster.node(2));
         requireService(proxy);
@@ -200,17 +194,27 @@ class UpgradeIT {
         requireNoWayBack(before);
     }
 
+    private ProcessProxy[] startProxyOfEachRelease() throws IOException, InterruptedException {
+        List<ProcessProxy> proxies = new ArrayList<>();
+        for (EarlierRelease release : releasesWithProxies()) {
+            proxies.add(new ProcessProxy(processes, release.jar(), cluster.clientAddresses()));
+        }
+        proxies.add(new ProcessProxy(processes, cluster.clientAddresses()));
+        return proxies.toArray(ProcessProxy[]::new);
+    }
+
     /** The old release must refuse the data of node 3. With an empty directory, the other nodes must refuse it. */
     private void requireNoWayBack(Path oldJar) throws IOException {
         ProcessNode node = cluster.node(3);
-        node.awaitLog("All nodes run release 0.9.0 or later");
+        String newest = ClusterVersion.release(ClusterVersion.NEWEST);
+        node.awaitLog("All nodes run " + newest + " or later");
         node.stop();
         node.withJar(oldJar).start();
         assertThat(node.awaitExit()).isEqualTo(1);
         assertThat(node.log()).contains("was written by another release of Ringleader");
         Files.move(node.data, node.data.resolveSibling("upgraded"));
         node.start();
-        node.awaitLog("Install release 0.9.0 on that node");
+        node.awaitLog("Install " + newest + " on that node");
     }
 
     private static void requireService(ProcessProxy proxy) throws IOException {

@@ -3,6 +3,7 @@ package io.ringleader.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.backup.BackupReader;
+import io.ringleader.it.EarlierRelease;
 import io.ringleader.it.KeptFiles;
 import io.ringleader.storage.disk.FileDisk;
 import io.ringleader.storage.wal.LogListing;
@@ -26,10 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that this release reads the files of all earlier releases. */
 class EarlierReleasesTest {
@@ -38,6 +39,10 @@ class EarlierReleasesTest {
 
     static List<Path> releases() throws IOException {
         return KeptFiles.ofAllReleases();
+    }
+
+    static List<EarlierRelease> releasesWithCaches() {
+        return EarlierRelease.since("0.4.0");
     }
 
     private static Map<String, String> items(byte[] backup) throws IOException {
@@ -66,6 +71,14 @@ class EarlierReleasesTest {
 
     private static String text(byte[] bytes) {
         return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void theListNamesEachReleaseWhoseFilesAreKept() throws IOException {
+        assertThat(EarlierRelease.all())
+                .map(release -> Path.of(release.commit() + ".zip"))
+                .containsExactlyInAnyOrderElementsOf(
+                        releases().stream().map(Path::getFileName).toList());
     }
 
     @ParameterizedTest
@@ -101,9 +114,9 @@ class EarlierReleasesTest {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"52385c93", "f324e32c", "dc3a17da", "108eb9ce", "0994f9ee", "e0efea9b"})
-    void aLogWithEvictionsInAReusedSegmentHasTheItemsOfItsBackup(String commit) throws IOException {
-        KeptFiles.unpack(KeptFiles.cache(commit), directory);
+    @MethodSource("releasesWithCaches")
+    void aLogWithEvictionsInAReusedSegmentHasTheItemsOfItsBackup(EarlierRelease release) throws IOException {
+        KeptFiles.unpack(KeptFiles.cache(release.commit()), directory);
         requireEvictionsAndOldRecords(directory.resolve("data"));
         Map<String, String> items = items(Files.readAllBytes(directory.resolve("kept.backup")));
         assertThat(items).containsKeys("plain", "page:last");
