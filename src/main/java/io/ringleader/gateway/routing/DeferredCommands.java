@@ -47,8 +47,10 @@ final class DeferredCommands {
     private Set<ResultHandler> clients = new HashSet<>();
     /** The clients with a waiting command that is older than half of the command timeout. */
     private final Set<ResultHandler> behind = new HashSet<>();
-    /** False if nothing has happened since {@link #takeNext} has searched all commands in vain. */
+    /** False if {@link #takeNext} has searched all commands in vain, and another search would find nothing either. */
     private boolean hasChanged;
+    /** The keys whose commands were pausing at the last search. */
+    private Set<Long> pausedAtLastSearch = Set.of();
 
     DeferredCommands(PartitionQueue queue) {
         this.queue = queue;
@@ -89,7 +91,9 @@ final class DeferredCommands {
         if (!taken.isEmpty()) {
             Marks.reached("a client steps aside");
             commands.addAll(batch.takeCommands(each -> taken.contains(each.handler())));
-            hasChanged |= clients.addAll(taken);
+            // Suppose thousands of clients arrive for a locked key: a search for each of them would take quadratic
+            // time.
+            hasChanged |= clients.addAll(taken) && commands.stream().anyMatch(each -> mayBeginBatch(each.keyHash()));
         }
         waiting.addAll(batch.isDeferred ? 0 : waiting.size(), commands);
         commands.forEach(each -> each.client().onSteppedAside(queue.partition));
@@ -181,7 +185,13 @@ final class DeferredCommands {
             choice.addClients(this::isProbablyFree);
         }
         hasChanged = !choice.isEmpty();
+        pausedAtLastSearch = choice.pausedKeys;
         return choice.toBatch();
+    }
+
+    /** Returns false if {@link #takeNext} takes no command for this key until a batch or a pause ends. */
+    private boolean mayBeginBatch(long key) {
+        return !isAwaited(key) && !pausedAtLastSearch.contains(key) && (!keys.isStuck(key) || stuckBatches(false) == 0);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ringleader.gateway.routing;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.gateway.BatchResult;
@@ -8,7 +9,11 @@ import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
 import io.ringleader.store.DuplicateTable;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.CommandWriter;
+import io.ringleader.store.command.Encodable;
 import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Part;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.Vote;
 import java.util.ArrayList;
@@ -18,7 +23,34 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how commands step aside while they wait for a lock. */
 class RouterLocksTest extends RouterHarness {
+    private record Delete(String key) implements Encodable {
+        @Override
+        public void encode(ByteWriter out) {
+            CommandWriter.delete(out, key.getBytes(US_ASCII), 0, key.length());
+        }
+
+        @Override
+        public long keyHash() {
+            return Part.hashOf(key.getBytes(US_ASCII), 0, key.length());
+        }
+    }
+
+    /** Counts how often the router looks this client up in a set. Each search does so for each waiting command. */
+    private final class CountedClient implements ResultHandler {
+        @Override
+        public int hashCode() {
+            lookUps++;
+            return super.hashCode();
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return this == other;
+        }
+    }
+
     private final List<Asked> ofStuckKeys = new ArrayList<>();
+    private int lookUps;
 
     @BeforeEach
     void upgrade() {
@@ -67,6 +99,34 @@ class RouterLocksTest extends RouterHarness {
         for (int i = 0; i < 100; i++) {
             side.client().says("set " + key + " 0 0 5000\r\n" + "v".repeat(5_000) + "\r\n");
         }
+    }
+
+    /** Lets many clients ask for the key, one after the other. */
+    private void assertConstantWorkForEachNewClient(String name) {
+        int clients = 500;
+        for (int i = 0; i < clients; i++) {
+            side.loop.execute(() -> side.router.ask(0, true, new Delete(name), 100, 0, new CountedClient(), 0));
+            side.settle();
+        }
+        assertThat(lookUps / clients).isBetween(1, 20);
+    }
+
+    @Test
+    void aNewClientOfALockedKeyCostsConstantWork() {
+        waitingSet();
+        assertConstantWorkForEachNewClient(key);
+    }
+
+    @Test
+    void aNewClientOfAStuckKeyThatAwaitsItsTurnCostsConstantWork() {
+        stickKeys(6);
+        assertConstantWorkForEachNewClient(side.key(0, 15));
+    }
+
+    @Test
+    void aNewClientOfAKeyThatPausesCostsConstantWork() {
+        side.answer(sendSet(), Result.LOCKED);
+        assertConstantWorkForEachNewClient(key);
     }
 
     /** A key that a transaction only checks stays readable, so only the read through the log meets the lock. */
