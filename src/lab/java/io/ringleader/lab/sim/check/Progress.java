@@ -2,6 +2,7 @@ package io.ringleader.lab.sim.check;
 
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Fault;
@@ -219,10 +220,14 @@ public final class Progress {
                 .toList();
     }
 
-    /** A proxy that had a trouble may have missed the ring that added this member. */
+    /**
+     * A proxy may miss a new member only if the proxy had a trouble while the ring changed. Then it may also miss the
+     * members of later rings, because it has no link to the nodes that could name them.
+     */
     private boolean hasMissed(int proxy, int member) {
-        return !scene.troublesOf(proxy, 0).isEmpty()
-                && !cluster.proxies().get(proxy).knows(cluster.member(member));
+        SimProxy process = cluster.proxies().get(proxy);
+        return !process.knows(cluster.member(member))
+                && !scene.operators().addedDuringTroubleOf(proxy).stream().allMatch(process::knows);
     }
 
     private List<Integer> up() {

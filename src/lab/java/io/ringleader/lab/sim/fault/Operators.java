@@ -29,6 +29,17 @@ public final class Operators {
     private static final int FILES_FORGOTTEN_ONE_IN = 4;
     private static final int PUT_AWAY_ONE_IN = 30;
 
+    /** A proxy needs this long to hear of a ring, or to dial a node again after a trouble. */
+    private static final long HEARD_MILLIS = 500;
+
+    /** The ring that added this member came into force between these two times. */
+    private record Addition(RingRecord.Member member, long earliestMillis, long latestMillis) {
+        boolean overlaps(Trouble trouble) {
+            return trouble.beganMillis <= latestMillis + HEARD_MILLIS
+                    && trouble.endedMillis >= earliestMillis - HEARD_MILLIS;
+        }
+    }
+
     private final Scene scene;
     private final SimCluster cluster;
     /** The rings that have been in force, the newest last. */
@@ -37,6 +48,10 @@ public final class Operators {
     private final Set<RingRecord> ordered = new HashSet<>();
     /** Ordered rings that may still come into force. Suppose the disks are full: nodes then adopt a committed ring late. */
     private final Set<RingRecord> possible = new HashSet<>();
+
+    private final List<Addition> additions = new ArrayList<>();
+    /** When {@link #rings} has last asked the nodes. */
+    private long askedMillis;
 
     Operators(Scene scene) {
         this.scene = scene;
@@ -47,10 +62,24 @@ public final class Operators {
     /** Returns all rings that were seen in force, the newest last. */
     List<RingRecord> rings() {
         RingRecord newest = cluster.ring();
-        if (newest.version() > rings.get(rings.size() - 1).version()) {
+        RingRecord last = rings.get(rings.size() - 1);
+        if (newest.version() > last.version()) {
             rings.add(newest);
+            newest.nodes().stream()
+                    .filter(member -> !last.nodes().contains(member))
+                    .forEach(member -> additions.add(new Addition(member, askedMillis, cluster.nowMillis())));
         }
+        askedMillis = cluster.nowMillis();
         return rings;
+    }
+
+    /** Returns the members that were added to the ring while this proxy had a trouble. */
+    public List<RingRecord.Member> addedDuringTroubleOf(int proxy) {
+        rings();
+        return additions.stream()
+                .filter(addition -> scene.troublesOf(proxy, 0).stream().anyMatch(addition::overlaps))
+                .map(Addition::member)
+                .toList();
     }
 
     /**
