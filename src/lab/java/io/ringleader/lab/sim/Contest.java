@@ -4,6 +4,7 @@ import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.lab.sim.workload.Bystanders;
 import io.ringleader.lab.sim.workload.Rivals;
+import io.ringleader.lab.sim.workload.StuckPipelines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import java.util.Random;
 
 /**
  * Clients compete for locks before any fault has happened, so nothing excuses a long wait. {@link Rivals} must not starve,
- * and {@link Bystanders} must not notice the locks. Meanwhile some proxies have only a single link.
+ * {@link Bystanders} must not notice the locks, and {@link StuckPipelines} must keep their order. Meanwhile some proxies have only a single link.
  */
 record Contest(SimCluster cluster, Random random, Coverage coverage) {
     /** A link takes at most this share of the command timeout, so that the timeout is enough for many turns. */
@@ -26,6 +27,7 @@ record Contest(SimCluster cluster, Random random, Coverage coverage) {
         proxies.awaitLinks();
         rivals.ifPresent(this::race);
         watchBystanders();
+        watchPipelines();
         cluster.requireNothingLeftBehind();
         narrowed.forEach(proxies::restartWithUsualLinks);
         proxies.awaitLinks();
@@ -59,6 +61,14 @@ record Contest(SimCluster cluster, Random random, Coverage coverage) {
             new Bystanders(cluster, random, coverage, second, roundTripMillis).besideFrozenProxy(first);
         }
         delayLinks(0);
+    }
+
+    private void watchPipelines() {
+        cluster.proxies().awaitLinks();
+        List<Integer> gateways = drawGateways();
+        if (Proxies.isProxy(gateways.get(0))) {
+            new StuckPipelines(cluster, random, coverage).besideFrozenProxy(gateways.get(1), gateways.get(0));
+        }
     }
 
     /** The proxies come first, because most applications use them. */

@@ -40,6 +40,7 @@ public enum Sight {
     RIVALS_RACED("locks: no rival starved in a healthy cluster"),
     BYSTANDERS_BESIDE_HOT_KEYS("locks: bystanders worked beside hot keys"),
     BYSTANDERS_BESIDE_FROZEN_PROXY("locks: bystanders worked beside the locks of a frozen proxy"),
+    PIPELINES_BESIDE_FROZEN_PROXY("locks: pipelines kept their order while a frozen proxy held many keys"),
     CRASH_WITH_LOCKS("locks: all nodes crashed while a transaction held locks"),
     ITEM_EXPIRED("times to live: an item ended when it should"),
     BACKUP("backup: one was made while the cluster served"),

@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.workload.Bystanders;
 import io.ringleader.lab.sim.workload.OldLocks;
 import io.ringleader.lab.sim.workload.Rivals;
 import io.ringleader.lab.sim.workload.Rivals.Move;
+import io.ringleader.lab.sim.workload.StuckPipelines;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.node.apply.StoreHost;
 import java.util.List;
@@ -75,6 +76,15 @@ class ContestTest {
     void aBystanderDoesNotWaitForTheLocksOfAFrozenProxy() {
         new Bystanders(cluster, random, coverage, PROXY, ROUND_TRIP_MILLIS).besideFrozenProxy(OTHER_PROXY);
         assertSeen(Sight.BYSTANDERS_BESIDE_FROZEN_PROXY);
+    }
+
+    @Test
+    void pipelinesKeepTheirOrderWhileManyKeysOfTheirPartitionAreLocked() {
+        for (int round = 0; round < 5; round++) {
+            new StuckPipelines(cluster, random, coverage).besideFrozenProxy(PROXY, OTHER_PROXY);
+            cluster.proxies().awaitLinks();
+        }
+        assertSeen(Sight.PIPELINES_BESIDE_FROZEN_PROXY);
     }
 
     @Test

@@ -23,11 +23,18 @@ final class HotKeys {
     private final Random random;
 
     HotKeys(SimCluster cluster, Random random) {
+        this(
+                cluster,
+                random,
+                IntStream.range(0, KEYS)
+                        .mapToObj(i -> cluster.keyOf(i % cluster.config().partitions(), FIRST_KEY + i))
+                        .toList());
+    }
+
+    HotKeys(SimCluster cluster, Random random, List<String> keys) {
         this.cluster = cluster;
         this.random = random;
-        keys = IntStream.range(0, KEYS)
-                .mapToObj(i -> cluster.keyOf(i % cluster.config().partitions(), FIRST_KEY + i))
-                .toList();
+        this.keys = keys;
     }
 
     String transaction() {
