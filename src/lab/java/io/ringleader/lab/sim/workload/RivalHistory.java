@@ -6,9 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * Records the transactions of {@link Rivals}, and judges their answers. Each transaction writes its own number, and no
+ * Records the transactions of {@link Rivals}, and judges their answers and the reads. Each transaction writes its own number, and no
  * key is ever removed. So a value names its writer, and a condition that is false once stays false.
  */
 final class RivalHistory {
@@ -53,7 +54,16 @@ final class RivalHistory {
         }
 
         private void onDone() {
-            doneAt = Math.min(doneAt, now());
+            if (doneAt != NEVER) {
+                return;
+            }
+            doneAt = now();
+            for (String key : changed) {
+                TreeMap<Long, Transaction> changes = knownChanges.computeIfAbsent(key, first -> new TreeMap<>());
+                if (changes.isEmpty() || changes.lastEntry().getValue().sentAt < sentAt) {
+                    changes.put(doneAt, this);
+                }
+            }
         }
 
         /** Returns whether this transaction may be the direct successor of the version that the read has found. */
@@ -74,6 +84,13 @@ final class RivalHistory {
 
     private final List<Transaction> transactions = new ArrayList<>();
     private final List<Read> reads = new ArrayList<>();
+    /**
+     * By key, and by the moment at which a client learned of a change of this key: the last transaction that was sent, among all
+     * transactions that were known to have changed the key by then.
+     */
+    private final Map<String, TreeMap<Long, Transaction>> knownChanges = new HashMap<>();
+
+    private Optional<String> staleRead = Optional.empty();
     private long moments;
 
     static boolean isSuccess(String answer) {
@@ -106,12 +123,21 @@ final class RivalHistory {
             transactions.get(read.writer).onDone();
         }
         reads.add(read);
+        staleRead = staleRead.or(() -> replacerOf(read).map(by -> "A read is stale: " + read + " misses " + by));
         return read;
+    }
+
+    /** Returns a transaction that had certainly replaced the version before the client sent this read. */
+    private Optional<Transaction> replacerOf(Read read) {
+        return Optional.ofNullable(knownChanges.get(read.key))
+                .map(changes -> changes.lowerEntry(read.askedAt))
+                .map(Map.Entry::getValue)
+                .filter(newest -> read.writer == NOBODY || transactions.get(read.writer).doneAt < newest.sentAt);
     }
 
     /** Describes an answer that the history cannot explain. All requests must have their answers. */
     Optional<String> violation() {
-        return wrongRefusal().or(this::doubledEffect).or(this::lostUpdate);
+        return wrongRefusal().or(this::doubledEffect).or(this::lostUpdate).or(() -> staleRead);
     }
 
     private Optional<String> wrongRefusal() {

@@ -66,6 +66,49 @@ class RivalHistoryTest {
         assertViolation("twice");
     }
 
+    private Transaction set(String key) {
+        return history.begin(List.of(), List.of(key));
+    }
+
+    private void read(long askedAt, Transaction writer) {
+        history.onRead("a", askedAt, "VALUE a 0 1 " + writer.number + "\r\n" + writer.number + "\r\nEND");
+    }
+
+    @Test
+    void aMissAfterAnAcknowledgedWriteIsStale() {
+        set("a").onAnswer("STORED");
+        history.onRead("a", history.now(), "END");
+        assertViolation("stale");
+    }
+
+    @Test
+    void aReadOfAReplacedVersionIsStale() {
+        Transaction first = set("a");
+        first.onAnswer("STORED");
+        set("a").onAnswer("STORED");
+        read(history.now(), first);
+        assertViolation("stale");
+    }
+
+    @Test
+    void aReadMayMissAWriteThatIsAnsweredAfterTheReadWasSent() {
+        Transaction first = set("a");
+        first.onAnswer("STORED");
+        Transaction second = set("a");
+        long askedAt = history.now();
+        second.onAnswer("STORED");
+        read(askedAt, first);
+        assertThat(history.violation()).isEmpty();
+    }
+
+    @Test
+    void overlappingWritesMayTakeEffectInAnyOrder() {
+        List<Transaction> both = List.of(set("a"), set("a"));
+        both.forEach(each -> each.onAnswer("STORED"));
+        read(history.now(), both.get(0));
+        assertThat(history.violation()).isEmpty();
+    }
+
     @Test
     void onlyOneRivalMayWin() {
         List.of(change("a"), change("a")).forEach(each -> each.onAnswer("STORED"));
