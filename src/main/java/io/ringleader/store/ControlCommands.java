@@ -92,6 +92,9 @@ final class ControlCommands {
         while (command.next()) {
             if (command.op() == Op.RAISE_CAS) {
                 items.raiseCas(command.cas());
+                // Only a recovery writes this entry. It may have lost the WITHDRAW of a waiter, whose client got "not
+                // applied".
+                transactions.dismissWaiters();
             } else {
                 evict(command);
             }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -50,6 +51,13 @@ final class LockBans {
     /** By the id of the channel. */
     private final SortedMap<Integer, Ban> awaited = new TreeMap<>();
 
+    private final LongConsumer onFreed;
+
+    /** @param onFreed called with the hash of each key that is no longer awaited */
+    LockBans(LongConsumer onFreed) {
+        this.onFreed = onFreed;
+    }
+
     // ---- holds
 
     void hold(int holder, long untilMillis) {
@@ -81,8 +89,9 @@ final class LockBans {
 
     /** Called before the next batch of the channel is executed. */
     void stopAwaiting(int channelId) {
-        if (!awaited.isEmpty()) {
-            awaited.remove(channelId);
+        Ban ended = awaited.isEmpty() ? null : awaited.remove(channelId);
+        if (ended != null) {
+            onFreed.accept(ended.hash);
         }
     }
 
@@ -100,7 +109,9 @@ final class LockBans {
     void removeExpired(long nowMillis) {
         if (!isEmpty()) {
             holds.values().removeIf(ban -> ban.isExpiredAt(nowMillis));
-            awaited.values().removeIf(ban -> ban.isExpiredAt(nowMillis));
+            List.copyOf(awaited.keySet()).stream()
+                    .filter(channelId -> awaited.get(channelId).isExpiredAt(nowMillis))
+                    .forEach(this::stopAwaiting);
         }
     }
 

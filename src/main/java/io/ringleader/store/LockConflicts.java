@@ -4,6 +4,7 @@ import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Options;
 import io.ringleader.store.command.Result;
 
 /**
@@ -27,8 +28,8 @@ final class LockConflicts {
         return transactions.hasLocks() && transactions.blocksWrite(hashOfKey(command));
     }
 
-    boolean blocksRead(CommandReader command, Item item) {
-        return transactions.hasLocks() && transactions.blocksRead(command.keyHash(), item);
+    boolean blocksRead(CommandReader command, Item item, long sinceIndex) {
+        return transactions.hasLocks() && transactions.blocksRead(command.keyHash(), item != null, sinceIndex);
     }
 
     /**
@@ -46,6 +47,9 @@ final class LockConflicts {
                 break;
             } else if (mayWait(command, items.timeMillis())) {
                 transactions.bans().await(channelId, hashOfKey(command), items.timeMillis());
+                if (isReadOfOldProxy(command)) {
+                    transactions.reserveForOldProxy(command.keyHash());
+                }
                 counters.count(Counter.WAITS_FOR_LOCKS);
                 return Applied.stoppedAtLock(answered, hashOfKey(command));
             } else {
@@ -54,6 +58,11 @@ final class LockConflicts {
             answered++;
         } while (command.next());
         return Applied.executed(answered);
+    }
+
+    /** No command of a client puts such a read into the log. */
+    private static boolean isReadOfOldProxy(CommandReader command) {
+        return command.op() == Op.FETCH && command.options() == Options.UNSEEN;
     }
 
     /** Stops a batch of reads before a blocked read, or refuses only this read. */

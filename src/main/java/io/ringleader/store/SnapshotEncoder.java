@@ -64,9 +64,8 @@ public final class SnapshotEncoder {
 
     private void writeHeader(SnapshotSink sink) throws IOException {
         chunk.putLong(StoreSnapshot.MAGIC);
-        short version = capture.cacheState == null ? StoreSnapshot.VERSION : StoreSnapshot.CACHE_VERSION;
-        chunk.putByte(version >> 8);
-        chunk.putByte(version);
+        chunk.putByte(capture.version >> 8);
+        chunk.putByte(capture.version);
         chunk.putInt(capture.partition);
         chunk.putLong(capture.appliedIndex);
         chunk.putLong(capture.timeMillis);

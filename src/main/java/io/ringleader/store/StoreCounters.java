@@ -28,8 +28,10 @@ public final class StoreCounters {
         TRANSACTIONS_COMMITTED,
         /** Transactions refused because a condition did not hold, a value was too long or there was no room. */
         TRANSACTIONS_REFUSED,
-        /** Transactions that the coordinator had to send again, usually because another transaction held a key. */
+        /** Transactions that could neither lock their keys nor wait, so the coordinator had to send them again. */
         TRANSACTIONS_BUSY,
+        /** Transactions that have entered the {@link LockQueue}. */
+        TRANSACTIONS_WAITED,
         /** Transactions that were prepared and then aborted. */
         TRANSACTIONS_ABORTED,
         /**

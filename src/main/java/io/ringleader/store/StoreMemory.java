@@ -32,9 +32,9 @@ public final class StoreMemory {
         return duplicates.heapBytes();
     }
 
-    /** How much heap the prepared transactions take, with the old versions of items that runs save. */
+    /** How much heap the prepared and waiting transactions take, with the old versions of items that runs save. */
     public long preparedBytes() {
-        return transactions.prepared().bytes();
+        return transactions.prepared().bytes() + transactions.queue().bytes();
     }
 
     public long preparedLimitBytes() {

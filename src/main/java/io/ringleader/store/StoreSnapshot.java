@@ -16,14 +16,14 @@ import java.util.List;
  * The format of a partition's snapshot, big-endian:
  *
  * <pre>
- * u64  magic "RINGSTOR"        u16  version (5 or 6)
+ * u64  magic "RINGSTOR"        u16  version (5 to 7)
  * i32  partition               i64  applied index
  * i64  time, ms                i64  last cas id            i64  pending flush, ms; 0 = none
  * i32  number of channels      i64  number of items
  * i64  version of the ring record, 0 = none    i32 its length | record
  * channels, sorted by id:  i32 id | i64 incarnation | i64 sequence | i32 length of results | results
  * i32  length of transactions | transactions, see {@link Transactions}; empty if there are none
- * only in version 6: {@link CacheState}
+ * from version 6 on: {@link CacheState}
  * items, sorted by the upper 12 bits of the key's 64-bit hash, then by the lower 24 bits, then by the key as
  * unsigned bytes:
  *   u8 keyLength | u32 clientFlags | u64 cas | i64 expiresAtMillis (0 = never) | u8 attributes
@@ -42,6 +42,9 @@ public final class StoreSnapshot {
      * a {@linkplain DuplicateTable channel} above 0.
      */
     static final short CACHE_VERSION = 6;
+
+    /** A partition writes this version while it has a transaction with a start time, or {@link OldProxyTurns}. */
+    static final short QUEUE_VERSION = 7;
 
     static final int CHUNK_BYTES = 64 << 10;
 
@@ -80,9 +83,9 @@ public final class StoreSnapshot {
                     + Long.toHexString(magic) + " instead of " + Long.toHexString(MAGIC) + ".");
         }
         int version = ((header[8] & 0xff) << 8) | (header[9] & 0xff);
-        if (version != VERSION && version != CACHE_VERSION) {
+        if (version < VERSION || version > QUEUE_VERSION) {
             throw new MalformedBytesException("The snapshot of a partition has format version " + version
-                    + "; this release reads versions " + VERSION + " and " + CACHE_VERSION + ".");
+                    + "; this release reads versions " + VERSION + " to " + QUEUE_VERSION + ".");
         }
         int actualPartition = ByteWriter.getInt(header, 10);
         if (actualPartition != partition) {
@@ -103,7 +106,7 @@ public final class StoreSnapshot {
         int transactionBytes =
                 (int) in.notNegative("length of transactions", ByteWriter.getInt(in.read(4, "transactions"), 0));
         byte[] transactions = in.read(transactionBytes, "transactions");
-        CacheState cacheState = version == CACHE_VERSION ? CacheState.read(in) : null;
+        CacheState cacheState = version >= CACHE_VERSION ? CacheState.read(in) : null;
         Items items = new Items(partition, partitions, timeMillis, lastCas, flushAtMillis);
         readItems(in, itemCount, items, growth);
         in.requireEnd();
@@ -112,7 +115,7 @@ public final class StoreSnapshot {
         }
         PartitionStore store = new PartitionStore(partition, appliedIndex, items, ring);
         store.restoreLastBatches(lastBatches);
-        store.restoreTransactions(transactions);
+        store.restoreTransactions(transactions, version);
         return store;
     }
 

@@ -19,7 +19,6 @@ final class TransactionBatches {
 
     Applied execute(BatchReader batch, ByteWriter results) {
         prefetch(batch.commands());
-        transactions.begin(batch.partitionMaxBytes(), batch.itemMaxBytes(), batch.rules());
         long lackingBytes = 0;
         CommandReader command = batch.commands();
         while (command.next()) {
@@ -29,6 +28,7 @@ final class TransactionBatches {
             if (awaitedBytes > 0 && command.op() == Op.RUN) {
                 lackingBytes += command.valueLength(); // the run is undone, so its earlier commands need room again
             }
+            transactions.serveQueue(); // before the next PREPARE of this batch can take a key that has become free
         }
         return Applied.lacking(batch.commandCount(), lackingBytes);
     }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.proxy.ProxyOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Clients at different proxies want the same two keys. */
@@ -103,7 +105,7 @@ class ContendedTransactionsTest {
     }
 
     @Test
-    void aCommitThatHasLostLearnsOfItsConflictFromARead() {
+    void aCommitThatHasWaitedLearnsOfItsConflict() {
         TextClient loser = atNewProxy();
         TextClient winner = atNewProxy();
         winner.ask(setsBoth);
@@ -112,7 +114,91 @@ class ContendedTransactionsTest {
         cluster.runMillis(5);
         assertThat(loser.ask("commit")).startsWith("CONFLICT ");
         cluster.runMillis(200); // node 1 may be a follower
-        assertThat(cluster.stats(1, "stats transactions")).containsEntry("parts_refused", "0");
+        assertThat(cluster.stats(1, "stats transactions")).containsEntry("parts_waited", "2");
+    }
+
+    /** Returns the longest wait of a plain command for the key, while twelve clients queue for key a. Only one wants key b. */
+    private long longestWaitBesideQueue(String command) {
+        TextClient client = atNewProxy();
+        writeWithoutBreak(atNewProxy(), new ArrayList<>());
+        for (int i = 1; i < 12; i++) {
+            String setsOwn = Bank.transaction(TextClient.set(a, 0, "1"), TextClient.set(cluster.keyOf(1, i), 0, "1"));
+            repeat(cluster.client(1), setsOwn, new ArrayList<>());
+        }
+        long longest = 0;
+        for (int i = 0; i < 10; i++) {
+            cluster.runMillis(170);
+            longest = Math.max(
+                    longest,
+                    cluster.millisOf(() -> assertThat(client.ask(command)).doesNotContain("ERROR")));
+        }
+        return longest;
+    }
+
+    @Test
+    void aPlainWriteDoesNotWaitForTheQueueOfAnotherKey() {
+        assertThat(longestWaitBesideQueue(TextClient.set(b, 0, "2"))).isLessThan(300);
+    }
+
+    @Test
+    void aKeyThatPassesFromLockToLockIsRead() {
+        assertThat(longestWaitBesideQueue("get " + a)).isLessThan(300);
+    }
+
+    @Test
+    void aGatewayWhoseClockIsBehindIsNotFirstForGood() {
+        List<String> ofFirst = new ArrayList<>();
+        List<String> ofSecond = new ArrayList<>();
+        cluster.skew(1, -3_600_000);
+        writeWithoutBreak(atNewProxy(), ofSecond);
+        for (int i = 0; i < 3; i++) {
+            writeWithoutBreak(cluster.client(1), ofFirst);
+        }
+        cluster.runMillis(3_000);
+        assertThat(ofSecond).hasSizeGreaterThan(ofFirst.size() / 4).containsOnly("STORED");
+    }
+
+    /** The proxy has one link. Its node has no replica of the partition, and does not reach the leader. */
+    @Test
+    void aNoticePassesTwoRelays() {
+        OneThreadCluster large = OneThreadCluster.forProxies(1, options -> {
+            options.nodes = 5;
+            options.partitions = 2;
+        });
+        int leader = large.leaderOf(0);
+        int node = large.nodes().stream()
+                .filter(id -> !large.probe(id).hasReplica(0))
+                .findFirst()
+                .orElseThrow();
+        SimProxy proxy = new SimProxy(
+                        large, 1, List.of(large.member(node).client()), Map.of(), ProxyOptions::withOnlyServers)
+                .awaitReady();
+        large.world().cutBetween(OneThreadCluster.host(node), OneThreadCluster.host(leader));
+        large.runMillis(3_000);
+        for (int i = 0; i < 3; i++) {
+            repeat(large.client(leader), setsBoth, new ArrayList<>());
+        }
+        TextClient client = proxy.client();
+        client.ask(setsBoth);
+        for (int i = 0; i < 5; i++) {
+            assertThat(large.millisOf(() -> assertThat(client.ask(setsBoth)).isEqualTo("STORED")))
+                    .isLessThan(200);
+        }
+        assertThat(large.leaderOf(0)).isEqualTo(leader);
+    }
+
+    @Test
+    void aLeaderEndsTheWaitOfADeadProxy() {
+        SimProxy proxy = new SimProxy(cluster, 9).awaitReady();
+        TextClient holder = atNewProxy();
+        cluster.nodes().forEach(each -> cluster.world().delayLink(OneThreadCluster.host(each), hosts.get(3), 400));
+        holder.send(setsBoth, answer -> {});
+        cluster.runMillis(50);
+        proxy.client().send(Bank.transaction(TextClient.set(a, 0, "late")), answer -> {});
+        cluster.runMillis(30);
+        proxy.process.kill();
+        cluster.runMillis(1_000);
+        assertThat(cluster.client(1).ask("get " + a)).doesNotContain("late");
     }
 
     @Test

@@ -43,6 +43,10 @@ class KeptEntriesTest {
     private static final List<String> OF_FABE4457 =
             List.of("set", "add", "raise-cas", "run", "tr-commit", "run-to-abort", "tr-abort", "run-open");
 
+    /** The names of the commands that 1.0.0 added for the queue for locks. */
+    private static final List<String> WITH_QUEUE =
+            List.of("tr-prepare-with-start-time", "tr-prepare-waiting", "fetch-of-old-proxy");
+
     static {
         plain("set", Command.set("a", 7, 0, "one"));
         plain("set-relative-exptime", Command.set("hour", -1, 3_600, "x"));
@@ -116,6 +120,10 @@ class KeptEntriesTest {
         run("run", 1, Command.incr("b", 3), Command.add("a", "x"), Command.delete("a"), Command.set("r", 7, 60, "y"));
         run("run-to-abort", 2, Command.append("b", "0"), Command.delete("r"), Command.set("new", "z"));
         run("run-open", 5, Command.touch("r", 100), Command.decr("b", 1), Command.get("a"));
+
+        waiter("prepare-with-start-time", 1);
+        waiter("prepare-waiting", 2);
+        item("fetch-of-old-proxy", "q", new ItemCommand().fetch().with(Options.UNSEEN));
     }
 
     private static void plain(String name, Command command) {
@@ -131,6 +139,14 @@ class KeptEntriesTest {
         parts.accept(written);
         COMMANDS.put(
                 "tr-" + name, out -> TransactionCommands.prepare(out, id(number), 1, 2_000, participants, written));
+    }
+
+    private static void waiter(String name, long number) {
+        ByteWriter written = new ByteWriter();
+        part("q").store(1, 0, bytes("v"), 0, 1).writeTo(written);
+        COMMANDS.put(
+                "tr-" + name,
+                out -> TransactionCommands.prepare(out, id(number), 1, 2_000, TWO_PARTICIPANTS, 600 + number, written));
     }
 
     private static void run(String name, long number, Command... commands) {
@@ -233,6 +249,7 @@ class KeptEntriesTest {
     void oldCommandsStillLeadToTheSameState() {
         requireState(OF_27D0EF0, "results", "store snapshot");
         requireState(OF_FABE4457, "results with runs", "store snapshot with a run");
+        requireState(WITH_QUEUE, "results with a queue", "store snapshot 7");
     }
 
     private static void requireState(List<String> commands, String results, String snapshot) {

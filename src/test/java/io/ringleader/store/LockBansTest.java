@@ -15,7 +15,7 @@ class LockBansTest {
                     + "00000001000000000000000a00000000000003e8"
                     + "00000002000000000000000b00000000000003e8");
 
-    private final LockBans bans = new LockBans();
+    private final LockBans bans = new LockBans(hash -> {});
 
     @Test
     void holdsAndAwaitedKeysKeepTheirReleasedBytes() {

@@ -7,6 +7,7 @@ import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.ItemCommand;
+import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Options;
 import io.ringleader.store.command.Part;
 import io.ringleader.store.command.Result;
@@ -109,6 +110,48 @@ public final class Participant {
         }
         return entry(
                 out -> TransactionCommands.prepare(out, id(number), oldest, PATIENCE_MILLIS, participants, written));
+    }
+
+    /** Like {@link #prepare}, for a transaction that may wait. Its number is also its start time. */
+    String queue(long number, Part... parts) {
+        return entry(waiter(number, TWO, parts));
+    }
+
+    String queueAlone(long number, Part... parts) {
+        return entry(waiter(number, ONE, parts));
+    }
+
+    /** Sends a COMMIT and a PREPARE in one batch, and returns the vote on the PREPARE. */
+    String commitAndQueue(long committed, long number, Part... parts) {
+        Consumer<ByteWriter> commit = out -> TransactionCommands.about(out, Op.COMMIT, id(committed));
+        apply(CommandBatch.TRANSACTION_CHANNELS + COORDINATOR, 2, commit.andThen(waiter(number, TWO, parts)));
+        ResultReader reader = firstResult();
+        reader.next();
+        return Vote.name(reader.vote());
+    }
+
+    private static Consumer<ByteWriter> waiter(long number, int[] participants, Part... parts) {
+        ByteWriter written = new ByteWriter();
+        List.of(parts).forEach(part -> part.writeTo(written));
+        return out -> TransactionCommands.prepare(out, id(number), 0, PATIENCE_MILLIS, participants, number, written);
+    }
+
+    /** Returns the notices of the last entry, each as the number of the transaction and the vote. */
+    List<String> notices() {
+        return store.notices().stream()
+                .map(each -> each.id().number() + " " + Vote.name(each.vote()))
+                .toList();
+    }
+
+    /** Reads the key through the log, as a gateway of release 0.10.0 does when its transaction keeps losing. */
+    void insist(String key) {
+        apply(
+                COORDINATOR,
+                1,
+                out -> new ItemCommand()
+                        .fetch()
+                        .with(Options.UNSEEN)
+                        .writeTo(out, key.getBytes(ISO_8859_1), 0, key.length()));
     }
 
     /** Executes the commands as part of a run. Returns their results, or the vote if the run is refused. */

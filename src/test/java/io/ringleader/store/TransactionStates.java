@@ -20,7 +20,8 @@ import java.util.Set;
 /**
  * Visits every state that one transaction can reach, with the real records of its participants. A coordinator carries
  * out the transaction, and other nodes, the settlers, also try to end it. Messages may be applied late, and answers may
- * come late or never. At any moment, the coordinator and all settlers except one may stop for good.
+ * come late or never. At any moment, the coordinator and all settlers except one may stop for good. A participant may have a
+ * <em>rival</em>, which holds the key at first and ends at any moment. Then the transaction waits there, and its notice may get lost.
  */
 final class TransactionStates {
     /** The state of the last command from an actor to a participant. */
@@ -33,6 +34,7 @@ final class TransactionStates {
     }
 
     private static final TransactionId ID = Participant.id(1);
+    private static final TransactionId RIVAL = Participant.id(2);
     private static final int COORDINATOR = 0;
     private static final long TIME = StoreDriver.START_MILLIS;
     private static final byte[] KEY = {'k'};
@@ -76,7 +78,7 @@ final class TransactionStates {
         Outcome outcome() {
             Ballot ballot = new Ballot(votes.length);
             for (int i = 0; i < votes.length; i++) {
-                ballot.vote(i, votes[i]);
+                ballot.vote(i, votes[i] == Vote.WAITING ? 0 : votes[i]);
             }
             return ballot.outcome();
         }
@@ -107,6 +109,11 @@ final class TransactionStates {
     private static final class State {
         byte[][] records;
         boolean[] written;
+        /** As bits: the participants whose rival has not ended. */
+        int rivals;
+        /** As bits: the participants that have sent the vote YES in a notice. */
+        int notices;
+
         Actor[] actors;
         /** The answer to the client. */
         Outcome answered = Outcome.OPEN;
@@ -116,6 +123,8 @@ final class TransactionStates {
             copy.records = records.clone();
             copy.written = written.clone();
             copy.actors = actors.clone();
+            copy.rivals = rivals;
+            copy.notices = notices;
             copy.answered = answered;
             return copy;
         }
@@ -135,7 +144,7 @@ final class TransactionStates {
             for (int i = 0; i < records.length; i++) {
                 out.clear();
                 out.putBytes(records[i], 0, records[i].length);
-                out.putByte((written[i] ? 1 : 0) | (refusing >> i & 1) << 1);
+                out.putByte((written[i] ? 1 : 0) | (refusing >> i & 1) << 1 | (notices >> i & 1) << 2);
                 for (Actor actor : actors) {
                     actor.writeTo(out, i);
                 }
@@ -168,6 +177,11 @@ final class TransactionStates {
 
     /** Visits all states, and returns their number. Fails if one of them is illegal. */
     int visitAll() {
+        return visitAll(0);
+    }
+
+    /** @param rivals the participants that have a rival, as bits */
+    int visitAll(int rivals) {
         State first = new State();
         first.records = new byte[participants][0];
         first.written = new boolean[participants];
@@ -178,10 +192,16 @@ final class TransactionStates {
                 first.actors[i].send(p, i == COORDINATOR ? Op.PREPARE : Op.SETTLE);
             }
         }
+        first.rivals = rivals;
+        for (int p = 0; p < participants; p++) {
+            if ((rivals >> p & 1) == 1) {
+                apply(first, p, Op.PREPARE, RIVAL);
+            }
+        }
         add(first);
         while (!open.isEmpty()) {
             State state = open.poll();
-            boolean goesOn = false;
+            boolean goesOn = stepInQueues(state);
             for (int actor = 0; actor < state.actors.length; actor++) {
                 goesOn |= step(state, actor);
             }
@@ -201,6 +221,25 @@ final class TransactionStates {
     }
 
     // ---- possible steps
+
+    private boolean stepInQueues(State state) {
+        Actor coordinator = state.actors[COORDINATOR];
+        for (int p = 0; p < participants; p++) {
+            if ((state.rivals >> p & 1) == 1) {
+                State next = state.copy();
+                next.rivals &= ~(1 << p);
+                apply(next, p, Op.ABORT, RIVAL);
+                add(next);
+            }
+            if ((state.notices >> p & 1) == 1 && coordinator.votes[p] == Vote.WAITING) {
+                State next = state.copy();
+                next.change(COORDINATOR).votes[p] = Vote.YES;
+                conclude(next, COORDINATOR);
+                add(next);
+            }
+        }
+        return state.rivals != 0;
+    }
 
     private boolean step(State state, int number) {
         Actor actor = state.actors[number];
@@ -254,7 +293,8 @@ final class TransactionStates {
             return;
         }
         for (int p = 0; p < participants; p++) {
-            boolean agreed = actor.talks[p] == Talk.IDLE && actor.votes[p] == Vote.YES;
+            boolean agreed =
+                    actor.talks[p] == Talk.IDLE && (actor.votes[p] == Vote.YES || actor.votes[p] == Vote.WAITING);
             boolean silent = actor.talks[p] == Talk.SENT && actor.ops[p] == Op.PREPARE;
             if (agreed || silent) {
                 State next = state.copy();
@@ -307,8 +347,13 @@ final class TransactionStates {
     }
 
     private byte apply(State state, int participant, byte op) {
+        return apply(state, participant, op, ID);
+    }
+
+    private byte apply(State state, int participant, byte op, TransactionId id) {
         items.removeKey(KEY, 0, KEY.length);
-        Transactions transactions = new Transactions(items, counters, new LastChanges(0));
+        Transactions transactions = new Transactions(participant, items, counters, new LastChanges(0));
+        transactions.enter(1);
         transactions.begin(Long.MAX_VALUE / 2, 1_000, CommandBatch.RULES);
         transactions.restore(state.records[participant]);
         ByteWriter command = new ByteWriter();
@@ -316,16 +361,20 @@ final class TransactionStates {
             ByteWriter parts = new ByteWriter();
             Part part = new Part().begin(KEY, 0, KEY.length).store(0, 0, KEY, 0, KEY.length);
             ((refusing >> participant & 1) == 0 ? part : part.present()).writeTo(parts);
-            TransactionCommands.prepare(command, ID, 0, 1_000, new int[] {0, 1, 2}, parts);
+            TransactionCommands.prepare(command, id, 0, 1_000, new int[] {0, 1, 2}, id.number(), parts);
         } else if (op == Op.FORGET) {
             TransactionCommands.forget(command, ID, false);
         } else {
-            TransactionCommands.about(command, op, ID);
+            TransactionCommands.about(command, op, id);
         }
         CommandReader reader = new CommandReader().reset(command.array(), 0, command.length());
         reader.next();
         ByteWriter results = new ByteWriter();
         transactions.execute(reader, results);
+        transactions.serveQueue();
+        if (transactions.notices().stream().anyMatch(notice -> notice.vote() == Vote.YES)) {
+            state.notices |= 1 << participant;
+        }
         ResultReader result = new ResultReader().reset(results.array(), 0, results.length());
         result.next();
         if (items.visible(KEY, 0, KEY.length) != null) {
@@ -360,14 +409,20 @@ final class TransactionStates {
 
     private void requireEnd(State state) {
         for (int p = 0; p < participants; p++) {
-            if (isPrepared(state.records[p])) {
-                throw new AssertionError("In the end participant " + p + " still holds its keys.");
+            if (isPrepared(state.records[p]) || isIn(TransactionRecord.State.WAITING, state.records[p])) {
+                throw new AssertionError("In the end participant " + p + " still holds its keys, or waits for them.");
             }
         }
     }
 
     private boolean isPrepared(byte[] records) {
+        return isIn(TransactionRecord.State.PREPARED, records);
+    }
+
+    private static boolean isIn(TransactionRecord.State wanted, byte[] records) {
         // the state follows the id of the first record
-        return records.length > 0 && records[Integer.BYTES + TransactionId.BYTES] == 0;
+        return records.length > 0
+                && TransactionId.read(records, Integer.BYTES).equals(ID)
+                && records[Integer.BYTES + TransactionId.BYTES] == wanted.ordinal();
     }
 }

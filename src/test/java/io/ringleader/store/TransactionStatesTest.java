@@ -16,6 +16,12 @@ class TransactionStatesTest {
         assertThat(new TransactionStates(3, 1, 0).visitAll()).isGreaterThan(10_000);
     }
 
+    @Test
+    void participantsAgreeEvenIfTheTransactionWaitsForLocks() {
+        assertThat(new TransactionStates(2, 1, 0).visitAll(0b11))
+                .isGreaterThan(new TransactionStates(2, 1, 0).visitAll());
+    }
+
     @Tag("long")
     @Test
     void aTransactionRefusedByOneIsDoneNowhere() {

@@ -57,7 +57,15 @@ class TransactionsTest {
         assertThat(here.read("k")).containsExactly("LOCKED");
         byte[] get = Command.encode(List.of(Command.get("k")));
         assertThat(here.store
-                        .read(here.nowMillis(), get, 1, new ByteWriter(), 1_000, ReadKeys.of(get), false)
+                        .read(
+                                here.nowMillis(),
+                                get,
+                                1,
+                                new ByteWriter(),
+                                1_000,
+                                ReadKeys.of(get),
+                                false,
+                                Long.MAX_VALUE)
                         .answered())
                 .isZero();
     }

@@ -38,7 +38,7 @@ final class PutBack implements Callable<Integer> {
             "a-transaction-takes-effect-twice",
             "the clock of a coordinator must stop while it withdraws, until others have committed and forgotten",
             "half-of-a-transaction-is-committed-if-its-node-takes-a-higher-incarnation",
-            "a node must miss the first vote of an orderly attempt, and a second process must not use that participant",
+            "a node must miss a vote of an attempt that asks in turn, and a second process must not use that participant",
             "holds-and-items-end-early-after-a-restart",
             "a restarted leader must fail directly after its first command, and its successor must stamp at once",
             "noreply-client-does-not-learn-that-a-refused-set-failed",

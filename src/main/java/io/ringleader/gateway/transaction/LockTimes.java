@@ -1,8 +1,8 @@
 package io.ringleader.gateway.transaction;
 
 /**
- * What happens when a lock gets old, as shares of the command timeout. The three times must keep this order. Each method
- * returns the unit of its argument.
+ * What happens when a transaction or its lock gets old, as shares of the command timeout. The times must keep this order. Each
+ * method returns the unit of its argument.
  */
 public final class LockTimes {
     private LockTimes() {}
@@ -10,7 +10,7 @@ public final class LockTimes {
     /**
      * At this age, a proxy withdraws a vote if other votes are missing. The withdrawal must reach the leader
      * before the leader pins the vote. Suppose the missing partition has lost its majority: a pinned vote would keep its
-     * keys locked for the whole outage. {@link TransactionAttempt#loseInterest} has an exception for very slow votes.
+     * keys locked for the whole outage. {@link VoteTimer} has an exception for very slow votes.
      */
     static long proxyWithdraws(long timeout) {
         return leaderPins(timeout) * 7 / 8;
@@ -27,5 +27,18 @@ public final class LockTimes {
     /** At this age, plain commands stop waiting for the key. */
     static long commandsFail(long timeout) {
         return timeout / 2;
+    }
+
+    /**
+     * A node believes that the transaction of a proxy has at most this age. Suppose a faulty proxy always claims this age: its
+     * rivals still become older in time.
+     */
+    static long oldestClaim(long timeout) {
+        return timeout * 3 / 4;
+    }
+
+    /** At this age, a transaction leaves the queues for locks, and begins no further attempt. */
+    static long lastAttempt(long timeout) {
+        return timeout * 9 / 10;
     }
 }

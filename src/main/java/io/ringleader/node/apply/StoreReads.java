@@ -60,7 +60,7 @@ public final class StoreReads {
 
     /** Serves a read. The store has applied all entries up to its read index. */
     public void serve(ReadWork read) {
-        whenThereIsRoom(read.request(), store -> answer(store, read, true));
+        whenThereIsRoom(read.request(), store -> answer(store, read, true, store.appliedIndex()));
     }
 
     /**
@@ -75,7 +75,7 @@ public final class StoreReads {
     public void serveByLease(ReadWork read, ReadKeys keys, long stampMillis, boolean isOwn, Runnable otherwise) {
         BatchRequest request = read.request();
         whenThereIsRoom(request, store -> {
-            Served served = read(store, request, Math.max(timeOf(read), stampMillis), keys);
+            Served served = read(store, request, Math.max(timeOf(read), stampMillis), keys, store.appliedIndex());
             if (served.answered() == 0) {
                 Marks.reached("the holder of a read lease finds a key locked or due");
                 otherwise.run();
@@ -132,7 +132,7 @@ public final class StoreReads {
         return Math.min(read.nowMillis(), times.millis(read.request().partition()));
     }
 
-    private Served read(PartitionStore store, BatchRequest request, long nowMillis, ReadKeys byLease) {
+    private Served read(PartitionStore store, BatchRequest request, long nowMillis, ReadKeys byLease, long sinceIndex) {
         return store.read(
                 nowMillis,
                 request.bytes(),
@@ -140,14 +140,16 @@ public final class StoreReads {
                 results,
                 room.maxBytes(),
                 byLease,
-                request.mayDefer());
+                request.mayDefer(),
+                sinceIndex);
     }
 
-    private int answer(PartitionStore store, ReadWork read, boolean mayWaitForLock) {
+    /** @param sinceIndex the applied index at which the read was first tried */
+    private int answer(PartitionStore store, ReadWork read, boolean mayWaitForLock, long sinceIndex) {
         BatchRequest request = read.request();
         int partition = request.partition();
         long nowMillis = timeOf(read);
-        Served served = read(store, request, nowMillis, null);
+        Served served = read(store, request, nowMillis, null, sinceIndex);
         if (served.answered() > 0) {
             return send(store, request, served);
         }
@@ -159,10 +161,9 @@ public final class StoreReads {
             return 0;
         }
         if (mayWaitForLock) {
-            long sinceIndex = store.appliedIndex();
             waiters.addRead(request, served.lockedKey().getAsLong(), () -> {
                 if (hasApplied(partition, sinceIndex)) {
-                    whenThereIsRoom(request, later -> answer(later, read, false));
+                    whenThereIsRoom(request, later -> answer(later, read, false, sinceIndex));
                 }
             });
             return 0;

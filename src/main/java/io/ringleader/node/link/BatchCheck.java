@@ -5,6 +5,7 @@ import io.ringleader.gateway.BatchCut;
 import io.ringleader.gateway.BatchRequest;
 import io.ringleader.gateway.link.NodeDescription;
 import io.ringleader.gateway.routing.Router;
+import io.ringleader.gateway.transaction.StartTimes;
 import io.ringleader.gateway.transaction.TransactionHolds;
 import io.ringleader.memcached.TransactionText;
 import io.ringleader.store.RunExecutor;
@@ -48,14 +49,20 @@ final class BatchCheck {
      * A batch that may go to a replica.
      *
      * @param resultBytes the largest size that the results of its writes can have
+     * @param hasStartTime whether only replicas with queues for locks can read the batch
      */
-    record Checked(BatchRequest request, long resultBytes) {}
+    record Checked(BatchRequest request, long resultBytes, boolean hasStartTime) {}
 
     private final Router router;
     private final NodeDescription.Sizes sizes;
     private final BatchCut cut;
+    private final StartTimes startTimes;
 
-    BatchCheck(Router router, NodeDescription.Sizes sizes) {
+    /** Whether the batch that is being checked has a start time. */
+    private boolean hasStartTime;
+
+    BatchCheck(Router router, NodeDescription.Sizes sizes, StartTimes startTimes) {
+        this.startTimes = startTimes;
         this.router = router;
         this.sizes = sizes;
         cut = new BatchCut(sizes.resultMaxBytes(), sizes.itemMaxBytes());
@@ -74,7 +81,7 @@ final class BatchCheck {
         demand(request.commandCount() <= COMMANDS_MAX, "number of commands");
         if (!request.write()) {
             CommandBatch.validateReads(new CommandReader().reset(bytes, 0, bytes.length), request.commandCount());
-            return new Checked(request, 0);
+            return new Checked(request, 0, false);
         }
         CommandBatch.validate(bytes, 0, bytes.length);
         demand(bytes[0] == CommandBatch.VERSION, "version");
@@ -90,18 +97,19 @@ final class BatchCheck {
      * the heap of all replicas. The router sends the unanswered commands again.
      */
     private Checked checkWrites(BatchRequest request, ProxyTicket ticket) {
+        hasStartTime = false;
         int end = CommandBatch.HEADER_BYTES;
         CommandReader command = new CommandReader().reset(request.bytes(), end, request.bytes().length - end);
         long resultBytes = 0;
         for (int count = 0; command.next(); count++) {
             long moreBytes = BatchCut.RESULT_BYTES + checkWrite(command, request.partition(), ticket);
             if (count > 0 && resultBytes + moreBytes > sizes.resultMaxBytes()) {
-                return new Checked(request.cutAfter(count, end), resultBytes);
+                return new Checked(request.cutAfter(count, end), resultBytes, hasStartTime);
             }
             resultBytes += moreBytes;
             end = command.position();
         }
-        return new Checked(request, resultBytes);
+        return new Checked(request, resultBytes, hasStartTime);
     }
 
     /** Returns how many bytes of keys and values the result can have. */
@@ -154,6 +162,11 @@ final class BatchCheck {
         }
         demand(Arrays.binarySearch(participants, partition) >= 0, "list of participants");
         overwriteLockWait(prepare);
+        if (TransactionCommands.hasStartTime(bytes, prepare.valueOffset())) {
+            hasStartTime = true;
+            long claimed = TransactionCommands.startTime(bytes, prepare.valueOffset());
+            TransactionCommands.overwriteStartTime(bytes, prepare.valueOffset(), startTimes.admit(claimed));
+        }
         int from = TransactionCommands.partsAt(bytes, prepare.valueOffset());
         if (prepare.op() == Op.RUN) {
             return checkRun(new CommandReader().reset(bytes, from, prepare.position() - from), partition);

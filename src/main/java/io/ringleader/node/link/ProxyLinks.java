@@ -13,6 +13,7 @@ import io.ringleader.gateway.link.LinkMessage;
 import io.ringleader.gateway.link.NodeDescription;
 import io.ringleader.gateway.routing.Readiness;
 import io.ringleader.gateway.session.ClientServices;
+import io.ringleader.gateway.transaction.Coordinator;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.net.Connection;
@@ -74,16 +75,13 @@ public final class ProxyLinks implements NodeAdmin.Links, TransactionResolver.Pr
     private volatile int proxyCount;
     private boolean isTicking;
 
-    /**
-     * @param commits the budget for transactions
-     * @param isOfNode whether a known node has this id
-     */
+    /** @param isOfNode whether a known node has this id */
     public ProxyLinks(
             ClusterConfig config,
             ClientServices services,
             ClusterEntry entry,
             Readiness readiness,
-            Budget commits,
+            Coordinator coordinator,
             LoopRef<LinkBridge> bridge,
             IntPredicate isOfNode,
             RandomGenerator random) {
@@ -91,13 +89,13 @@ public final class ProxyLinks implements NodeAdmin.Links, TransactionResolver.Pr
         this.services = services;
         this.entry = entry;
         this.readiness = readiness;
-        this.commits = commits;
+        commits = coordinator.budget;
         this.bridge = bridge;
         sizes = NodeDescription.Sizes.of(config);
         outputMaxBytes =
                 config.limits().connectionOutputMaxBytes() + config.limits().itemMaxBytes();
         frameMaxBytes = config.limits().frameMaxBytes();
-        check = new BatchCheck(services.router(), sizes);
+        check = new BatchCheck(services.router(), sizes, coordinator.startTimes);
         ids = new IdPool(isOfNode, random);
         lender = new IdLender(ids, services.clock(), bridge);
         open = new OpenRequests(services.memory().answers);
@@ -269,6 +267,12 @@ public final class ProxyLinks implements NodeAdmin.Links, TransactionResolver.Pr
     void onAsk(AcceptedLink link, LinkMessage.Ask ask) {
         try {
             BatchCheck.Checked checked = check.checkAndCut(ask.request(), link.ticket());
+            if (checked.hasStartTime() && !entry.version().allKnow(Feature.LOCK_QUEUES)) {
+                // An old replica would stop at this entry. The proxy may try again, because it may only have
+                // learned the version before this node.
+                link.fail(ask.request().id(), BatchResult.Status.BUSY);
+                return;
+            }
             long resultBytes = link.room.tryToTakeReservation(checked.resultBytes()) ? 0 : checked.resultBytes();
             if (open.add(checked.request(), resultBytes, services.clock().monotonicNanos())) {
                 asks.add(new LinkMessage.Ask(ask.target(), checked.request()));

@@ -144,21 +144,34 @@ final class TransactionLimit {
 
         private Verdict decideOnPrepare(CommandReader entry) {
             int[] participants = TransactionCommands.participants(entry.buffer(), entry.valueOffset());
+            boolean mayWait = TransactionCommands.hasStartTime(entry.buffer(), entry.valueOffset());
             if (participants.length == 1) {
-                return Verdict.ADMIT; // a single participant commits at once, without locks and without a record
+                return admitAlone(entry, mayWait);
             }
             measureSoon();
             if (!hasRoom(partition)) {
                 return Verdict.REFUSE;
             }
             LockedKeys keys = LockedKeys.of(entry);
-            // Replicas serve waiting reads only between two log entries. Suppose each batch of a proxy unlocks a key
-            // and locks it again: no read would ever find the key free.
-            if (!Collections.disjoint(unlocked, keys.changed())) {
+            // Suppose each batch of a proxy unlocks a key and locks it again. Then no read would find the key free.
+            // A start time shows that all replicas let a waiting read come before the new lock.
+            if (!mayWait && !Collections.disjoint(unlocked, keys.changed())) {
                 return Verdict.CUT;
             }
             TransactionId id = idOf(entry);
             charge(partition, sum -> sum.addPrepared(partition, id, participants, keys));
+            return Verdict.ADMIT;
+        }
+
+        /** A single participant has no locks, and has a record only if it waits. So without room, it only must not wait. */
+        private Verdict admitAlone(CommandReader entry, boolean mayWait) {
+            if (mayWait) {
+                measureSoon();
+                if (!hasRoom(partition)) {
+                    TransactionCommands.overwriteStartTime(
+                            entry.buffer(), entry.valueOffset(), TransactionCommands.NO_START_TIME);
+                }
+            }
             return Verdict.ADMIT;
         }
 

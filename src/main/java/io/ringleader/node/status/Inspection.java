@@ -93,7 +93,7 @@ public final class Inspection {
         return new NodeFacts.Transactions(
                 counts,
                 underWay,
-                counters.get(Counter.TRANSACTIONS_BUSY),
+                counters.get(Counter.TRANSACTIONS_BUSY) + counters.get(Counter.TRANSACTIONS_WAITED),
                 stores.lockedKeys(),
                 counters.get(Counter.LOCKED_MILLIS));
     }

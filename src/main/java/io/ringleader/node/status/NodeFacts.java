@@ -120,8 +120,8 @@ public record NodeFacts(
      *
      * @param outcomes how many transactions of this node's clients were {@code committed}, {@code repeated},
      *     {@code refused} and {@code failed}, as in {@code stats transactions}
-     * @param conflicts how often a replica of this node refused a transaction for now, usually because another
-     *     transaction locked a key. The coordinator then sends the transaction again
+     * @param conflicts how often a replica of this node could not prepare a transaction at once, usually because another
+     *     transaction locked a key
      * @param lockedMillis for how long transactions locked keys in replicas of this node, summed over all transactions
      */
     public record Transactions(

@@ -138,6 +138,7 @@ public final class Statistics implements NodeQueries {
         lines.stat("parts_committed", counters.get(Counter.TRANSACTIONS_COMMITTED));
         lines.stat("parts_refused", counters.get(Counter.TRANSACTIONS_REFUSED));
         lines.stat("parts_busy", counters.get(Counter.TRANSACTIONS_BUSY));
+        lines.stat("parts_waited", counters.get(Counter.TRANSACTIONS_WAITED));
         lines.stat("parts_aborted", counters.get(Counter.TRANSACTIONS_ABORTED));
         lines.stat("locked_keys", stores.lockedKeys());
         lines.stat("locked_millis", counters.get(Counter.LOCKED_MILLIS));

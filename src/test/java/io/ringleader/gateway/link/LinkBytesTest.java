@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.ProxyTicket;
 import io.ringleader.config.RingRecord;
+import io.ringleader.gateway.BatchResult;
 import io.ringleader.it.KeptBytes;
 import io.ringleader.recovery.RecoveryId;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.Notice;
+import io.ringleader.store.command.TransactionId;
+import io.ringleader.store.command.Vote;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -36,7 +41,8 @@ class LinkBytesTest {
                 List.of(8),
                 new NodeDescription.Rules(
                         9, true, false, true, true, false, new CachePrefixes(List.of("p"), List.of("ps"))),
-                new NodeDescription.Sizes(10, 11, 12, 13, 14, 15));
+                new NodeDescription.Sizes(10, 11, 12, 13, 14, 15),
+                NodeDescription.NO_VERSION);
         BitSet ids = BitSet.valueOf(new long[] {0x105});
         return List.of(
                 new LinkMessage.Borrow(ids),
@@ -58,5 +64,29 @@ class LinkBytesTest {
         boolean isOfProxy = message instanceof LinkMessage.Borrow || message instanceof LinkMessage.Identify;
         assertThat(isOfProxy ? LinkCodec.readOfProxy(0, in) : LinkCodec.readOfNode(1, in))
                 .isEqualTo(message);
+    }
+
+    @Test
+    void aDescriptionEndsWithTheVersionOfTheCluster() {
+        byte[] old = KeptBytes.of("link 1 Described");
+        byte[] bytes = ByteBuffer.allocate(old.length + Integer.BYTES)
+                .put(old)
+                .putInt(15)
+                .array();
+        LinkMessage.Described read = (LinkMessage.Described) LinkCodec.readOfNode(1, ByteBuffer.wrap(bytes));
+        assertThat(read.node().clusterVersion()).isEqualTo(15);
+        ByteWriter out = new ByteWriter();
+        LinkCodec.write(out, read);
+        assertThat(out.toByteArray()).isEqualTo(bytes);
+    }
+
+    @Test
+    void aNoticeHasItsKeptBytes() {
+        Notice notice = new Notice(new TransactionId(65_000, 2, 3), 4, Vote.WOUNDED, 5, 6);
+        ByteWriter out = new ByteWriter();
+        LinkCodec.write(out, new LinkMessage.Answer(BatchResult.of(notice, 1)));
+        KeptBytes.assertKept("notice", out.toByteArray());
+        LinkMessage.Answer read = (LinkMessage.Answer) LinkCodec.readOfNode(1, ByteBuffer.wrap(out.toByteArray()));
+        assertThat(read.result().notice()).isEqualTo(notice);
     }
 }

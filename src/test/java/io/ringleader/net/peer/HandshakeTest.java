@@ -280,11 +280,11 @@ class HandshakeTest {
         byte[] hello = dial(identity(1, "s"), 2).opening();
         hello[4] = ClusterVersion.NEWEST + 1;
         Refused refused = (Refused) accept(identity(2, "s")).receive(ByteBuffer.wrap(hello));
-        assertThat(refused.reason()).contains("version 14").contains("version 15");
+        assertThat(refused.reason()).contains("version 15").contains("version 16");
         byte[] refusal = refused.bytes().clone();
         refusal[4] = ClusterVersion.NEWEST + 2;
         Refused heard = (Refused) dial(identity(1, "s"), 2).receive(ByteBuffer.wrap(refusal));
-        assertThat(heard.reason()).contains("it refused this node: node 2 speaks version 14");
+        assertThat(heard.reason()).contains("it refused this node: node 2 speaks version 15");
     }
 
     @ParameterizedTest
@@ -303,7 +303,7 @@ class HandshakeTest {
 
     @Test
     void aNodeOfRelease010IsRefusedWithAdvice() {
-        String advice = "runs release 0.1.0, which cannot work together with release 0.9.0. Stop all nodes, install";
+        String advice = "runs release 0.1.0, which cannot work together with release 1.0.0. Stop all nodes, install";
         Refused atAcceptor =
                 (Refused) accept(identity(2, "s")).receive(ByteBuffer.wrap(KeptBytes.of("handshake 6 hello")));
         assertThat(new String(atAcceptor.bytes(), UTF_8)).contains(advice);
@@ -320,7 +320,7 @@ class HandshakeTest {
         upgraded.version().raise(10);
         Result result = run(dial(identity(1, "s"), 2, version, random), accept(upgraded));
         assertThat(result.diallerRefused().reason())
-                .contains("all nodes have run release 0.5.0 or later", "Install release 0.9.0 on that node");
+                .contains("all nodes have run release 0.5.0 or later", "Install release 1.0.0 on that node");
         Outcome atDialler =
                 dial(upgraded, 1).receive(ByteBuffer.wrap(KeptBytes.of("handshake " + version + " refusal")));
         assertThat(((Refused) atDialler).problem()).isEqualTo(Problem.VERSION);
@@ -337,7 +337,7 @@ class HandshakeTest {
 
     /** Two releases work together during a rolling upgrade, so these bytes never change. */
     @ParameterizedTest
-    @ValueSource(ints = {7, 8, 9, 10, 11, 12, 13, 14})
+    @ValueSource(ints = {7, 8, 9, 10, 11, 12, 13, 14, 15})
     void theBytesOfEachVersionStayAsTheyAre(int version) {
         IntFunction<Handshake.Newest> newest = node -> new Handshake.Newest(
                 10L * node,

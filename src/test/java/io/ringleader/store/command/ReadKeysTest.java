@@ -46,7 +46,7 @@ class ReadKeysTest {
 
     private List<String> read(PartitionStore store, byte[] gets, ReadKeys keys) {
         ByteWriter results = new ByteWriter();
-        store.read(here.nowMillis(), gets, KEYS.size(), results, Integer.MAX_VALUE, keys, true);
+        store.read(here.nowMillis(), gets, KEYS.size(), results, Integer.MAX_VALUE, keys, true, store.appliedIndex());
         return Results.decode(results);
     }
 

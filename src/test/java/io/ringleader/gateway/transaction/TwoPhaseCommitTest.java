@@ -2,6 +2,8 @@ package io.ringleader.gateway.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
+import io.ringleader.gateway.BatchResult;
 import io.ringleader.gateway.BatchResult.Status;
 import io.ringleader.node.Bank;
 import io.ringleader.node.ClientSide;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * Tests what a coordinator decides after answers that are very rare in real clusters. The test answers for the
  * participants.
  */
-class TransactionAttemptTest {
+class TwoPhaseCommitTest {
     private static final long LONGEST_PAUSE_MILLIS = 64;
 
     private final ClientSide side = new ClientSide();
@@ -38,8 +40,13 @@ class TransactionAttemptTest {
         side.asked.clear();
         assertThat(asked).hasSize(votes.length).allMatch(each -> each.op() == op);
         for (Asked each : asked) {
-            side.vote(each, votes.length == 1 ? votes[0] : votes[each.request().partition()]);
+            byte vote = votes.length == 1 ? votes[0] : votes[each.request().partition()];
+            side.vote(each, vote, vote == Vote.NO ? 0 : -1);
         }
+    }
+
+    private void findName() {
+        side.respond(BatchResult.ok(side.next().request().id(), 1, ClientSide.item(name, 0, 4, 0)));
     }
 
     @Test
@@ -59,6 +66,7 @@ class TransactionAttemptTest {
         answer(Op.PREPARE, Vote.YES, Vote.NO);
         answer(Op.ABORT, Vote.NOTHING);
         assertThat(client.heard()).isEmpty();
+        findName();
         side.world.runMillis(LONGEST_PAUSE_MILLIS);
         answer(Op.PREPARE, Vote.DONE, Vote.NO);
         assertThat(client.heard()).isEqualTo("STORED\r\n");
@@ -151,143 +159,28 @@ class TransactionAttemptTest {
         assertThat(client.heard()).startsWith("SERVER_ERROR not applied");
     }
 
+    /** The client may have given up long ago, and may have written newer values at another node. */
+    @Test
+    void aTransactionThatGetsItsMemoryAfterALongStopDoesNotBegin() {
+        List<Budget.Claim> others = ClientSide.exhaust(side.coordinator.budget);
+        client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
+        others.forEach(Budget.Claim::release);
+        side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS);
+        side.world.runMillis(LONGEST_PAUSE_MILLIS);
+        assertThat(side.asked).isEmpty();
+        assertThat(client.heard()).startsWith("SERVER_ERROR not applied");
+    }
+
     /**
      * The process gets a new incarnation. So another node may have aborted the transaction, as if the process had died,
      * and partition 1 may have forgotten this.
      */
     @Test
     void anAttemptFromBeforeARenumberingAsksNoMorePartitions() {
-        client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
-        lockInVain();
-        side.world.runMillis(LONGEST_PAUSE_MILLIS);
+        loseToSlowPartition();
         side.router.incarnation.raiseTo(side.router.incarnation.current() + 1);
         answer(Op.PREPARE, Vote.YES);
         answer(Op.ABORT, Vote.GONE);
-    }
-
-    /** After this, the coordinator pauses, and then asks partition 0 before partition 1. */
-    private void lockInVain() {
-        for (int attempt = 1; attempt <= 3; attempt++) {
-            side.world.runMillis(10);
-            answer(Op.PREPARE, Vote.BUSY, Vote.YES);
-            answer(Op.ABORT, Vote.GONE);
-        }
-    }
-
-    private void lockFirstKeyAtAge(long millis) {
-        askForFirstKeyAtAge(millis);
-        answer(Op.PREPARE, Vote.YES);
-    }
-
-    private void askForFirstKeyAtAge(long millis) {
-        client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
-        lockInVain();
-        side.world.standStillMillis(millis);
-        side.world.runMillis(LONGEST_PAUSE_MILLIS);
-    }
-
-    @Test
-    void aYoungTransactionReleasesItsLocksAtABusyPartition() {
-        lockFirstKeyAtAge(1);
-        answer(Op.PREPARE, Vote.BUSY);
-        assertThat(side.next().op()).isEqualTo(Op.ABORT);
-    }
-
-    @Test
-    void anOldTransactionKeepsItsLocksAndAsksABusyPartitionAgain() {
-        lockFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
-        answer(Op.PREPARE, Vote.BUSY);
-        answer(Op.PREPARE, Vote.YES);
-        assertThat(client.heard()).isEqualTo("STORED\r\n");
-    }
-
-    @Test
-    void aSlowAttemptDoesNotAskABusyPartitionAgain() {
-        askForFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
-        Asked prepare = side.next();
-        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 5);
-        side.asked.clear();
-        side.vote(prepare, Vote.YES);
-        answer(Op.PREPARE, Vote.BUSY);
-        assertThat(side.asked).anyMatch(each -> each.request().write() && each.op() == Op.ABORT);
-    }
-
-    @Test
-    void anOldTransactionReleasesItsLocksIfThePartitionStaysBusy() {
-        lockFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
-        for (int i = 0; i < 5; i++) {
-            side.world.runMillis(LONGEST_PAUSE_MILLIS); // as slow as the first partition
-            answer(Op.PREPARE, Vote.BUSY);
-        }
-        assertThat(side.asked).anyMatch(each -> each.request().write() && each.op() == Op.ABORT);
-    }
-
-    @Test
-    void anOldTransactionDoesNotWaitForALowerPartition() {
-        client.says(Bank.transaction("delete " + name, "delete " + key) + "\r\n");
-        for (int attempt = 1; attempt <= 3; attempt++) {
-            side.world.runMillis(10);
-            answer(Op.PREPARE, Vote.YES, Vote.BUSY);
-            answer(Op.ABORT, Vote.GONE);
-        }
-        side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
-        side.world.runMillis(LONGEST_PAUSE_MILLIS);
-        answer(Op.PREPARE, Vote.YES);
-        answer(Op.PREPARE, Vote.BUSY);
-        assertThat(side.asked).anyMatch(each -> each.request().write() && each.op() == Op.ABORT);
-    }
-
-    /** Partition 1 stores the name, and votes once like this. Partition 0 is busy. */
-    private void loseWithNameInHigherPartition(byte onName) {
-        client.says(Bank.transaction("once " + side.key(1, 1) + " 0", "replace " + side.key(0, 1) + " 0 0 1\r\nx")
-                + "\r\n");
-        for (byte vote : new byte[] {onName, Vote.YES, Vote.YES}) {
-            answer(Op.PREPARE, Vote.BUSY, vote);
-            if (vote == Vote.YES) {
-                answer(Op.ABORT, Vote.GONE);
-            }
-            side.world.runMillis(LONGEST_PAUSE_MILLIS / 4);
-        }
-    }
-
-    @Test
-    void aNameInACalmPartitionIsCheckedBesideTheFirstContendedKey() {
-        loseWithNameInHigherPartition(Vote.YES);
-        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactlyInAnyOrder(0, 1);
-    }
-
-    @Test
-    void contendedPartitionsAreAskedInAscendingOrderDespiteAName() {
-        loseWithNameInHigherPartition(Vote.BUSY);
-        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(0);
-    }
-
-    @Test
-    void aNameIsCheckedBeforeTheTimeIsUpEvenIfAnotherKeyStaysLocked() {
-        loseWithNameInHigherPartition(Vote.BUSY);
-        answer(Op.PREPARE, Vote.BUSY);
-        side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS * 7 / 10);
-        side.world.runMillis(LONGEST_PAUSE_MILLIS);
-        assertThat(side.asked).extracting(each -> each.request().partition()).contains(1);
-    }
-
-    @Test
-    void aContendedPartitionCannotRefuseATransactionWhoseNameWasNotChecked() {
-        loseWithNameInHigherPartition(Vote.BUSY);
-        answer(Op.PREPARE, Vote.NO);
-        side.world.runMillis(LONGEST_PAUSE_MILLIS);
-        side.answerAll(each -> side.vote(each, each.request().partition() == 1 ? Vote.DONE : Vote.NO));
-        assertThat(client.heard()).isEqualTo("STORED\r\n");
-    }
-
-    @Test
-    void anOldTransactionAsksANearPartitionForAsLongAsADistantOne() {
-        lockFirstKeyAtAge(ClientSide.COMMAND_TIMEOUT_MILLIS / 3);
-        for (int i = 0; i < 10; i++) {
-            answer(Op.PREPARE, Vote.BUSY);
-        }
-        answer(Op.PREPARE, Vote.YES);
-        assertThat(client.heard()).isEqualTo("STORED\r\n");
     }
 
     /** Partition 0 has the name. Partition 1 votes later than any attempt may wait. */
@@ -330,6 +223,7 @@ class TransactionAttemptTest {
     void aSlowPartitionCannotRefuseATransactionWhoseNameWasNotChecked() {
         loseToSlowPartition();
         answer(Op.PREPARE, Vote.NO);
+        findName();
         side.world.runMillis(LONGEST_PAUSE_MILLIS);
         side.answerAll(each -> side.vote(each, each.request().partition() == 0 ? Vote.DONE : Vote.NO));
         assertThat(client.heard()).isEqualTo("STORED\r\n");

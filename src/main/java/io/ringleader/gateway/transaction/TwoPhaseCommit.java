@@ -1,0 +1,412 @@
+package io.ringleader.gateway.transaction;
+
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
+import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.mark.Marks;
+import io.ringleader.store.Ballot.Outcome;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Notice;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.command.TransactionCommands;
+import io.ringleader.store.command.TransactionId;
+import io.ringleader.store.command.Vote;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * One <em>attempt</em> to commit a transaction. The <em>participants</em> are the partitions that have some of its keys.
+ *
+ * <ol>
+ *   <li>The attempt sends a PREPARE to each participant, and collects the votes. If a key is locked, the participant answers
+ *       WAITING, and sends its vote later in a {@link Notice}.
+ *   <li>The votes decide: the transaction is committed when all participants have voted YES. The attempt sends COMMIT or ABORT
+ *       until each participant has confirmed it.
+ * </ol>
+ *
+ * <p>Until the decision, the attempt can {@linkplain #withdraw withdraw} from its participants, so that they release its keys.
+ */
+final class TwoPhaseCommit implements ResultHandler {
+    private static final byte NONE = 0;
+    private static final int NO_PART = -1;
+    private static final long ABOUT_BYTES = 64;
+
+    /** What the attempt knows about one participant, apart from its vote. */
+    private static final class Participant {
+        /** The request that the participant has not answered yet. */
+        byte inFlight = NONE;
+        /** Whether the participant has answered WAITING, and the attempt expects its notice. */
+        boolean waits;
+        /** The notice with the vote; null until it arrives. It may overtake the answer WAITING. */
+        Notice notice;
+        /** Whether the participant knows the outcome, or need not know it. */
+        boolean isFinished;
+    }
+
+    final TransactionId id;
+    final CommitRequest request;
+    final Votes votes;
+    /** Ascending. The index of a partition in this array is the number of the participant. */
+    final int[] partitions;
+
+    private final Participant[] participants;
+    private final long startTime;
+    /** Groups of partitions. The attempt asks a group when all earlier groups have voted. */
+    private final List<int[]> order;
+
+    private final Attempts attempts;
+
+    private boolean hasWaited;
+    private boolean isWounded;
+    private Optional<String> failure = Optional.empty();
+
+    TwoPhaseCommit(TransactionId id, CommitRequest request, long startTime, List<int[]> order, Attempts attempts) {
+        this.id = id;
+        this.request = request;
+        this.startTime = startTime;
+        this.order = order;
+        this.attempts = attempts;
+        votes = new Votes(request.plan);
+        partitions = request.plan.partitions();
+        participants = new Participant[partitions.length];
+        Arrays.setAll(participants, i -> new Participant());
+    }
+
+    // ---- phase 1: collect the votes
+
+    /**
+     * Asks the next group if all earlier participants have voted. Usually there is only one group.
+     *
+     * <p>Gives up if this process has taken a higher incarnation since the attempt began. Suppose other nodes have noticed the
+     * higher incarnation, and have aborted the attempt as if its process had died. A participant forgets this abort when it gets
+     * a transaction of the higher incarnation. If this participant then got a PREPARE, it would vote YES, and would be the only
+     * participant that commits.
+     */
+    void prepare() {
+        for (int[] group : order) {
+            boolean haveVoted = true;
+            for (int partition : group) {
+                int i = Arrays.binarySearch(partitions, partition);
+                if (!votes.wasAsked(i)) {
+                    if (!attempts.isMine(id)) {
+                        giveUp();
+                        return;
+                    }
+                    sendPrepare(i);
+                }
+                haveVoted &= !votes.isMissing(i);
+            }
+            if (!haveVoted) {
+                return;
+            }
+        }
+    }
+
+    private void sendPrepare(int i) {
+        require(!votes.wasAsked(i), "a participant is asked to prepare once");
+        votes.ask(i);
+        participants[i].inFlight = Op.PREPARE;
+        attempts.memory.onAsked(partitions[i], request.plan);
+        long bytes = request.plan.prepareBytes(partitions[i]) + (canWait() ? TransactionCommands.START_TIME_BYTES : 0);
+        long resultBytes = request.plan.resultBytes(partitions[i]);
+        attempts.router.askTransaction(partitions[i], out -> writePrepare(i, out), bytes, resultBytes, this, i);
+    }
+
+    private void writePrepare(int i, ByteWriter out) {
+        ByteWriter parts = request.plan.partsOf(partitions[i]);
+        long oldest = attempts.oldest(partitions[i]);
+        require(oldest <= id.number(), "a participant forgets no unfinished attempt");
+        if (request.plan.isRun()) {
+            TransactionCommands.run(out, id, oldest, attempts.lockWaitMillis, partitions, parts);
+        } else {
+            TransactionCommands.prepare(out, id, oldest, attempts.lockWaitMillis, partitions, startTime, parts);
+        }
+    }
+
+    @Override
+    public void onResult(boolean write, long slot, byte[] buffer, int offset, int end) {
+        ResultReader result = ResultReader.first(buffer, offset, end);
+        int i = (int) slot;
+        byte answered = participants[i].inFlight;
+        require(answered != NONE, "each request to a participant has one result");
+        participants[i].inFlight = NONE;
+        if (result.code() == Result.RAN) {
+            int from = result.valueOffset();
+            votes.onRan(i, Arrays.copyOfRange(buffer, from, from + result.valueLength()));
+            onVote(i, Vote.YES, NO_PART);
+        } else if (result.code() != Result.VOTE) {
+            throw new IllegalStateException("A participant answered " + Result.name(result.code()) + ", not a vote.");
+        } else if (answered == Op.COMMIT || answered == Op.ABORT) {
+            votes.onConfirmed(i, result.vote());
+            finish(i);
+            request.onProgress(this);
+        } else if (result.vote() == Vote.WAITING) {
+            onWaiting(i);
+        } else {
+            if (answered == Op.WITHDRAW && result.vote() == Vote.NOTHING) {
+                // Perhaps other nodes have committed the transaction, and the participant has forgotten it.
+                votes.doubt();
+            }
+            onVote(i, result.vote(), result.part());
+        }
+    }
+
+    private void onVote(int i, byte vote, int part) {
+        participants[i].waits = false;
+        boolean wasOpen = votes.outcome() == Outcome.OPEN;
+        votes.count(i, vote, part);
+        if (votes.outcome() == Outcome.OPEN) {
+            if (order.size() > 1) {
+                prepare();
+            }
+        } else if (wasOpen) {
+            for (int each = 0; each < partitions.length; each++) {
+                sendDecision(each);
+            }
+        } else {
+            sendDecision(i);
+        }
+        request.onProgress(this);
+    }
+
+    // ---- phase 2: send the decision
+
+    private void sendDecision(int i) {
+        Participant participant = participants[i];
+        if (participant.inFlight != NONE || participant.isFinished) {
+            return; // the participant gets the decision after its answer
+        }
+        if (partitions.length > 1 && votes.mayHoldKeys(i)) {
+            if (participant.waits) {
+                // The attempt no longer needs this vote. BUSY would be a false proof that the vote was never YES.
+                votes.count(i, Vote.NOTHING, NO_PART);
+            }
+            send(i, votes.outcome() == Outcome.COMMITTED ? Op.COMMIT : Op.ABORT);
+        } else {
+            finish(i);
+        }
+    }
+
+    private void send(int i, byte op) {
+        expect(!participants[i].isFinished, "a participant that knows the outcome gets no further request");
+        require(op != Op.COMMIT || votes.proveCommit(), "a commit needs the votes of all");
+        require(op != Op.ABORT || votes.outcome() == Outcome.DEAD, "only a dead attempt is aborted");
+        participants[i].inFlight = op;
+        participants[i].waits = false;
+        attempts.router.askTransaction(
+                partitions[i], out -> TransactionCommands.about(out, op, id), ABOUT_BYTES, 0, this, i);
+    }
+
+    private void finish(int i) {
+        Participant participant = participants[i];
+        require(
+                !participant.isFinished && participant.inFlight == NONE,
+                "a participant finishes once, after its last result");
+        require(
+                votes.outcome() != Outcome.OPEN || partitions.length == 1,
+                "participants finish only after the decision");
+        participant.isFinished = true;
+        if (votes.wasAsked(i)) {
+            attempts.memory.onFinished(partitions[i], request.plan);
+        }
+        for (Participant each : participants) {
+            if (!each.isFinished) {
+                return;
+            }
+        }
+        attempts.onFinished(this);
+    }
+
+    // ---- waiting for locks, see LockQueue
+
+    private void onWaiting(int i) {
+        Participant participant = participants[i];
+        hasWaited = true;
+        participant.waits = true;
+        if (participant.notice != null) {
+            onVote(i, participant.notice.vote(), participant.notice.part());
+        } else if (votes.outcome() != Outcome.OPEN) {
+            sendDecision(i);
+            request.onProgress(this);
+        } else {
+            giveWayIfWounded();
+        }
+    }
+
+    void onNotice(Notice notice) {
+        int i = Arrays.binarySearch(partitions, notice.partition());
+        if (notice.vote() == Vote.WOUNDED) {
+            isWounded = true;
+            giveWayIfWounded();
+        } else if (i >= 0 && participants[i].waits) {
+            onVote(i, notice.vote(), notice.part());
+        } else if (i >= 0) {
+            participants[i].notice = notice;
+        }
+    }
+
+    /** A wounded attempt that waits for no lock ends soon anyway, so it keeps its keys. */
+    private void giveWayIfWounded() {
+        if (isWounded && isWaiting()) {
+            Marks.reached("a wounded transaction gives way");
+            attempts.wounds++;
+            withdraw();
+        }
+    }
+
+    // ---- giving up
+
+    /**
+     * Takes back the votes YES, and leaves the queues. The answers decide the outcome, like votes: a participant answers PINNED if
+     * another node has already counted its vote, and COMMITTED if the transaction has taken effect meanwhile.
+     */
+    void withdraw() {
+        require(votes.outcome() == Outcome.OPEN, "only an undecided attempt withdraws");
+        for (int i = 0; i < partitions.length; i++) {
+            if (hasAnswered(i)) {
+                votes.ask(i);
+                send(i, Op.WITHDRAW);
+            }
+        }
+    }
+
+    /**
+     * Asks no more participants. So if a participant was not asked yet, the transaction can never be committed. Called when the
+     * time is up, or when this process has taken a higher incarnation.
+     */
+    void giveUp() {
+        for (int i = 0; i < partitions.length; i++) {
+            if (votes.outcome() == Outcome.OPEN && !votes.wasAsked(i)) {
+                onVote(i, Vote.NOTHING, NO_PART);
+            }
+        }
+    }
+
+    @Override
+    public void onFailure(boolean write, long slot, String reason, boolean mayBeDone) {
+        int i = (int) slot;
+        byte failed = participants[i].inFlight;
+        require(failed != NONE, "only a request in flight can fail");
+        if (failed == Op.PREPARE && !mayBeDone && !attempts.isMine(id)) {
+            // The PREPARE had to keep the old incarnation of this process. Another attempt will have the new one.
+            participants[i].inFlight = NONE;
+            onVote(i, Vote.BUSY, 0);
+            return;
+        }
+        // the request writes its own text before the colon
+        failure = Optional.of(reason.substring(reason.indexOf(": ") + 2));
+        if (failed != Op.PREPARE) {
+            Marks.reached("the outcome of a transaction does not reach a participant");
+            attempts.later(() -> send(i, failed));
+        } else if (!mayBeDone) {
+            participants[i].inFlight = NONE;
+            onVote(i, Vote.NOTHING, NO_PART);
+        } else if (partitions.length == 1) {
+            Marks.reached("a transaction of one partition has an unknown outcome");
+            participants[i].inFlight = NONE;
+            votes.doubt();
+            if (canWait()) {
+                send(i, Op.WITHDRAW); // a waiter must not commit long after its client has got an error
+            } else {
+                finish(i);
+            }
+            request.onProgress(this);
+        } else {
+            Marks.reached("a PREPARE has an unknown outcome");
+            // The PREPARE may still arrive. So send a WITHDRAW, which gets a later batch number. Once the partition has
+            // applied the WITHDRAW, it ignores the PREPARE.
+            send(i, Op.WITHDRAW);
+        }
+    }
+
+    @Override
+    public boolean hasGivenUp(long slot) {
+        return participants[(int) slot].inFlight == Op.PREPARE && request.isGivenUp();
+    }
+
+    @Override
+    public boolean isIndependent() {
+        return true;
+    }
+
+    // ---- questions
+
+    /** Whether the attempt is undecided, and is in the queue of a participant. */
+    boolean isWaiting() {
+        return hasWaited
+                && votes.outcome() == Outcome.OPEN
+                && Arrays.stream(participants).anyMatch(each -> each.waits);
+    }
+
+    boolean isWounded() {
+        return isWounded;
+    }
+
+    /** Returns the partitions that have a request in flight. */
+    int[] unanswered() {
+        return IntStream.range(0, partitions.length)
+                .filter(i -> participants[i].inFlight != NONE)
+                .map(i -> partitions[i])
+                .toArray();
+    }
+
+    boolean hasWaited() {
+        return hasWaited;
+    }
+
+    boolean canWait() {
+        return startTime != TransactionCommands.NO_START_TIME;
+    }
+
+    /** Whether the attempt is undecided, and has locks or a place in a queue that it could give back. */
+    boolean canWithdraw() {
+        for (int i = 0; votes.outcome() == Outcome.OPEN && i < partitions.length; i++) {
+            if (hasAnswered(i)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasAnswered(int i) {
+        return votes.wasAsked(i) && participants[i].inFlight == NONE && !participants[i].isFinished;
+    }
+
+    /** Whether the answer to a PREPARE is still expected. */
+    boolean isPreparing() {
+        for (Participant each : participants) {
+            if (each.inFlight == Op.PREPARE) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the attempt has only one participant, which is not known to have let it wait. */
+    boolean hasOnePhase() {
+        return partitions.length == 1 && !hasWaited;
+    }
+
+    /** Returns why a participant could not be reached in time; empty if there was no such failure. */
+    Optional<String> failure() {
+        return failure;
+    }
+
+    @Override
+    public String toString() {
+        StringBuilder text = new StringBuilder(id + " is " + votes.outcome());
+        for (int i = 0; i < partitions.length; i++) {
+            Participant participant = participants[i];
+            text.append(", partition ").append(partitions[i]).append(" voted ").append(votes.nameOfVote(i));
+            text.append(participant.waits ? " and lets it wait" : "");
+            text.append(participant.inFlight == NONE ? "" : " and is asked to " + Op.name(participant.inFlight));
+            text.append(participant.isFinished ? " and knows" : "");
+        }
+        return text + failure.map(why -> ", " + why).orElse("");
+    }
+}

@@ -1,0 +1,61 @@
+package io.ringleader.node.link;
+
+import static io.ringleader.store.Participant.set;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.link.LinkMessage;
+import io.ringleader.node.OneThreadCluster;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.Notice;
+import io.ringleader.store.command.Op;
+import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.command.TransactionCommands;
+import io.ringleader.store.command.Vote;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A faulty proxy chooses the start times of its transactions, which all want one key. */
+class StartTimesOfProxiesTest {
+    private final OneThreadCluster cluster = ManualLink.cluster(1, options -> {});
+    private final ManualLink link = ManualLink.identified(cluster);
+
+    private byte prepare(long number, long startTime) {
+        ByteWriter parts = new ByteWriter();
+        set(cluster.keyOf(0, 0), "v").writeTo(parts);
+        Encodable prepare = out -> TransactionCommands.prepare(
+                out, link.transaction(number), 1, 1_500, new int[] {0, 1}, startTime, parts);
+        byte[] results = link.ask(link.writes(0, 0, List.of(prepare))).results();
+        return ResultReader.first(results, 0, results.length).vote();
+    }
+
+    private Notice noticeAfterAbort(long number) {
+        link.send(
+                link.writes(0, 0, List.of(out -> TransactionCommands.about(out, Op.ABORT, link.transaction(number)))));
+        BatchResult result;
+        do {
+            result = link.await(LinkMessage.Answer.class).result();
+        } while (!result.isNotice());
+        return result.notice();
+    }
+
+    private long nowMicros() {
+        return cluster.clock(1).wallMillis() * 1_000;
+    }
+
+    @Test
+    void aStartTimeFromLongAgoPassesNobody() {
+        prepare(1, nowMicros());
+        assertThat(prepare(2, nowMicros())).isEqualTo(Vote.WAITING);
+        assertThat(prepare(3, 1)).isEqualTo(Vote.WAITING);
+        assertThat(noticeAfterAbort(1).id()).isEqualTo(link.transaction(2));
+    }
+
+    @Test
+    void theHighestStartTimeReachesNoOtherGateway() {
+        prepare(1, nowMicros());
+        prepare(2, Long.MAX_VALUE);
+        assertThat(noticeAfterAbort(1).newestStartTime()).isLessThan(nowMicros() + 1_000_000);
+    }
+}
