@@ -2,6 +2,7 @@ package io.ringleader.lab.sim;
 
 import static io.ringleader.lab.sim.Draws.pick;
 
+import io.ringleader.lab.sim.fault.TimeFaults;
 import io.ringleader.lab.sim.workload.Bystanders;
 import io.ringleader.lab.sim.workload.Rivals;
 import io.ringleader.lab.sim.workload.StuckPipelines;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.LongConsumer;
 
 /**
  * Clients compete for locks before any fault has happened, so nothing excuses a long wait. {@link Rivals} must not starve,
@@ -18,14 +20,26 @@ record Contest(SimCluster cluster, Random random, Coverage coverage) {
     /** A link takes at most this share of the command timeout, so that the timeout is enough for many turns. */
     private static final int DELAYS_PER_TIMEOUT = 500;
 
-    void run(Optional<Rivals> rivals) {
+    /** In a crowd, the timeout must be enough for a turn of each client, and a turn takes a few round trips. */
+    private static final int DELAYS_PER_CLIENT = 20;
+
+    private static final int JUMPS_MAX = 4;
+
+    /** Whose wall clocks are wrong and jump during the race. */
+    enum WrongClocks {
+        NONE,
+        PROXIES,
+        ALL
+    }
+
+    void run(Optional<Rivals> rivals, WrongClocks wrongClocks) {
         Proxies proxies = cluster.proxies();
         List<Integer> narrowed =
                 proxies.started().stream().filter(proxy -> random.nextBoolean()).toList();
         narrowed.forEach(proxy -> proxies.restartWithSingleLink(proxy, cluster.anyNode(random)));
         cluster.runMillis(OrdinaryDay.RETURN_MILLIS);
         proxies.awaitLinks();
-        rivals.ifPresent(this::race);
+        rivals.ifPresent(each -> race(each, wrongClocks));
         watchBystanders();
         watchPipelines();
         cluster.requireNothingLeftBehind();
@@ -34,10 +48,16 @@ record Contest(SimCluster cluster, Random random, Coverage coverage) {
     }
 
     /** The race lasts so long that a starving transaction times out. */
-    void race(Rivals rivals) {
+    void race(Rivals rivals, WrongClocks wrongClocks) {
         long timeoutMillis = cluster.options().commandTimeoutMillis;
-        delayLinks(timeoutMillis / DELAYS_PER_TIMEOUT);
-        rivals.race(drawGateways(), timeoutMillis * 5 / 4);
+        delayLinks(timeoutMillis / Math.max(DELAYS_PER_TIMEOUT, DELAYS_PER_CLIENT * rivals.size()));
+        List<Integer> gateways = drawGateways();
+        for (int gateway : gateways) {
+            if (wrongClocks == WrongClocks.ALL || (wrongClocks == WrongClocks.PROXIES && Proxies.isProxy(gateway))) {
+                moveClock(gateway, timeoutMillis);
+            }
+        }
+        rivals.race(gateways, timeoutMillis * 5 / 4);
         delayLinks(0);
         for (int node : cluster.nodes()) {
             TextClient client = cluster.client(node);
@@ -46,6 +66,21 @@ record Contest(SimCluster cluster, Random random, Coverage coverage) {
             }
             client.close();
         }
+    }
+
+    /** Sets the wall clock wrong, may let it jump a few times, and sets it back after this time. */
+    private void moveClock(int gateway, long millis) {
+        MachineClock clock = Proxies.isProxy(gateway) ? cluster.proxies().get(gateway).clock : cluster.clock(gateway);
+        LongConsumer setOffset = offsetMillis -> {
+            cluster.note("the clock of " + SimCluster.host(gateway) + " is off by " + offsetMillis + " ms");
+            clock.setOffsetMillis(offsetMillis);
+        };
+        long beforeMillis = clock.offsetMillis();
+        setOffset.accept(TimeFaults.anyOffsetMillis(random));
+        for (int jumps = pick(random, 0, 1, JUMPS_MAX); jumps > 0; jumps--) {
+            cluster.world().after(random.nextLong(millis), () -> setOffset.accept(TimeFaults.anyOffsetMillis(random)));
+        }
+        cluster.world().after(millis, () -> setOffset.accept(beforeMillis));
     }
 
     void watchBystanders() {

@@ -98,6 +98,10 @@ public final class MachineClock implements Clock {
         jumpedMillis += 3_000;
     }
 
+    long offsetMillis() {
+        return offsetMillis;
+    }
+
     /** Sets how far the wall clock is ahead of the true time; negative if it is behind. */
     public void setOffsetMillis(long millis) {
         offsetMillis = millis;

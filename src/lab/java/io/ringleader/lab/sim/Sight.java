@@ -37,6 +37,7 @@ public enum Sight {
     WHOLE_GET_BESIDE_TRANSACTION("transactions: several keys were read at one moment while one changed them"),
     RIVAL_REFUSED("locks: a transaction lost against a rival"),
     NAME_SENT_TWICE("locks: two copies of a named transaction succeeded at the same time"),
+    SECOND_KEY_READ("locks: a transaction of one partition was read at a node directly after its answer"),
     RIVALS_RACED("locks: no rival starved in a healthy cluster"),
     BYSTANDERS_BESIDE_HOT_KEYS("locks: bystanders worked beside hot keys"),
     BYSTANDERS_BESIDE_FROZEN_PROXY("locks: bystanders worked beside the locks of a frozen proxy"),

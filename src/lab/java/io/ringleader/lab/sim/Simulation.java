@@ -68,6 +68,9 @@ public final class Simulation {
     /** A client that was told to stop may still wait for this many answers, one after the other. */
     private static final int COMMANDS_IN_A_ROW = 32;
 
+    /** An ordinary day has a light load. In a larger crowd, a transaction may wait longer than such a day allows. */
+    private static final int RIVALS_OF_ORDINARY_DAY = 12;
+
     private static final long TRANSFER_MILLIS = 7_000;
     private static final int TRANSFERS_MAX = 3;
     private static final Pattern DIFFERENCE = Pattern.compile("differences [1-9]");
@@ -226,7 +229,13 @@ public final class Simulation {
                 plan.locks.rivals().map(habits -> new Rivals(cluster, new Random(random.nextLong()), coverage, habits));
         rivals.ifPresent(clients::add);
         if (plan.locks.hasContest()) {
-            new Contest(cluster, random, coverage).run(rivals);
+            new Contest(cluster, random, coverage).run(rivals, plan.locks.wrongClocks());
+        }
+        if (plan.mode == Mode.ORDINARY_DAY) {
+            rivals.ifPresent(each -> each.limitTo(RIVALS_OF_ORDINARY_DAY));
+        }
+        if (plan.mix.flushes() > 0) {
+            rivals.ifPresent(Rivals::expectFlushes);
         }
     }
 

@@ -1,7 +1,11 @@
 package io.ringleader.lab.sim;
 
+import static io.ringleader.config.ReadPolicy.Mode.INDEX;
+import static io.ringleader.config.ReadPolicy.Mode.LOCAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.ReadPolicy;
+import io.ringleader.lab.sim.Contest.WrongClocks;
 import io.ringleader.lab.sim.workload.Bystanders;
 import io.ringleader.lab.sim.workload.OldLocks;
 import io.ringleader.lab.sim.workload.Rivals;
@@ -32,7 +36,24 @@ class ContestTest {
 
     private void race(int clients, Move... moves) {
         Rivals.Habits habits = new Rivals.Habits(clients, 2, List.of(moves));
-        new Contest(cluster, random, coverage).race(new Rivals(cluster, random, coverage, habits));
+        new Contest(cluster, random, coverage).race(new Rivals(cluster, random, coverage, habits), WrongClocks.NONE);
+    }
+
+    /** Lets the rivals race in a cluster with three proxies, in which each shared key has its own partition. */
+    private void race(Rivals.Habits habits, ReadPolicy.Mode reads, WrongClocks wrongClocks) {
+        OneThreadCluster wide = OneThreadCluster.forProxies(1, options -> {
+            options.partitions = Math.max(4, habits.keys());
+            options.commandTimeoutMillis = 5_000;
+            options.reads = new ReadPolicy(reads, 10);
+        });
+        wide.proxies().begin(ProxyPlan.usual(3, 100), random, coverage);
+        wide.proxies().awaitLinks();
+        new Contest(wide, random, coverage).race(new Rivals(wide, random, coverage, habits), wrongClocks);
+        assertSeen(Sight.RIVALS_RACED);
+    }
+
+    private static Rivals.Habits withGuests(Move move, Move... guests) {
+        return new Rivals.Habits(3, 2, List.of(move), List.of(guests), 1);
     }
 
     private void assertSeen(Sight sight) {
@@ -53,15 +74,33 @@ class ContestTest {
 
     @Test
     void transactionsOfManyPartitionsDoNotStarveEachOther() {
-        OneThreadCluster wide = OneThreadCluster.forProxies(1, options -> {
-            options.partitions = 16;
-            options.commandTimeoutMillis = 5_000;
-        });
-        wide.proxies().begin(ProxyPlan.usual(3, 100), random, coverage);
-        wide.proxies().awaitLinks();
-        Rivals.Habits habits = new Rivals.Habits(8, 16, List.of(Move.WIDE));
-        new Contest(wide, random, coverage).race(new Rivals(wide, random, coverage, habits));
-        assertSeen(Sight.RIVALS_RACED);
+        race(new Rivals.Habits(8, 16, List.of(Move.WIDE)), INDEX, WrongClocks.NONE);
+    }
+
+    @Test
+    void writersWhoseKeysFormARingDoNotStarve() {
+        race(new Rivals.Habits(3, 3, List.of(Move.RING)), INDEX, WrongClocks.NONE);
+    }
+
+    @Test
+    void aCrowdOfWritersDoesNotStarve() {
+        race(new Rivals.Habits(48, 2, List.of(Move.BLIND)), INDEX, WrongClocks.NONE);
+    }
+
+    @Test
+    void wrongClocksLetNoWriterStarve() {
+        race(new Rivals.Habits(24, 2, List.of(Move.BLIND)), INDEX, WrongClocks.ALL);
+    }
+
+    @Test
+    void plainCommandsGetTheKeysOfWaitingTransactions() {
+        race(withGuests(Move.TAIL, Move.PLAIN_WRITE, Move.PLAIN_READ), INDEX, WrongClocks.NONE);
+    }
+
+    @Test
+    void aLeaseHidesNoTransactionThatHasWaitedForALock() {
+        race(withGuests(Move.BLIND, Move.LOCAL, Move.LOCAL), LOCAL, WrongClocks.NONE);
+        assertSeen(Sight.SECOND_KEY_READ);
     }
 
     @Test

@@ -18,6 +18,7 @@ class SimulationTest {
     private static final int SEEDS_OF_SHORT_TEST = 2;
     private static final int FIRST_SEED_OF_COVERAGE = 12;
     private static final int SEEDS = 140;
+    private static final int RUNS_WITH_DENSE_RIVALS = 6;
     private static final int SEEDS_RUN_TWICE = 5;
     /** Each change of the product changes what the seeds do, so a few rare situations may be missing by chance. */
     private static final int SEEN_PERCENT = 95;
@@ -52,6 +53,16 @@ class SimulationTest {
                 .isLessThan(sum.count(MixedWorkload.KEYS_JUDGED));
     }
 
+    /** {@code -Dsim.first=N} and {@code -Dsim.runs=N} choose other runs of this kind. */
+    @Tag("long")
+    @Test
+    void noRunWithDenseRivalsBreaksAProperty() {
+        long[] seeds = Seeds.withDenseRivals(Long.getLong("sim.first", FIRST_SEED_OF_COVERAGE + SEEDS))
+                .limit(Integer.getInteger("sim.runs", RUNS_WITH_DENSE_RIVALS))
+                .toArray();
+        requireGoodRuns(LongStream.of(seeds));
+    }
+
     /** This test fails if a run is not deterministic, or if an audit changes what a node does. */
     @Tag("long")
     @Test
@@ -71,10 +82,11 @@ class SimulationTest {
     }
 
     private static Coverage requireGoodRuns(long first, int count) {
-        List<Outcome> outcomes = LongStream.range(first, first + count)
-                .parallel()
-                .mapToObj(Simulation::run)
-                .toList();
+        return requireGoodRuns(LongStream.range(first, first + count));
+    }
+
+    private static Coverage requireGoodRuns(LongStream seeds) {
+        List<Outcome> outcomes = seeds.parallel().mapToObj(Simulation::run).toList();
         List<Outcome> failed =
                 outcomes.stream().filter(outcome -> !outcome.passed()).toList();
         failed.forEach(outcome -> TracePage.write(outcome.seed()));
