@@ -1,6 +1,7 @@
 package io.ringleader.store;
 
 import io.ringleader.store.StoreCounters.Counter;
+import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Part;
 import io.ringleader.store.command.PartReader;
 import io.ringleader.store.command.Vote;
@@ -19,6 +20,7 @@ final class Conditions {
     private final StoreCounters counters;
     private final PreparedLimit prepared;
     private final PartReader parts = new PartReader();
+    private final Updates updates = new Updates();
 
     // The limits that the leader has stamped on the present batch
     long partitionMaxBytes;
@@ -28,6 +30,8 @@ final class Conditions {
     int decisivePart;
     /** By how many bytes the items may grow if the transaction with the last vote YES commits. */
     long growthBytes;
+    /** After the vote YES: the parts with the results of their {@link Updates}; null if they have no update. */
+    byte[] resolved;
 
     Conditions(Items items, StoreCounters counters, PreparedLimit prepared) {
         this.items = items;
@@ -38,11 +42,13 @@ final class Conditions {
     /** See {@link PartitionStore#release}. */
     void release() {
         parts.release();
+        resolved = null;
     }
 
     /** Returns the vote on these parts. It is {@link Vote#WAITING} if a key is taken, and no other key refuses the transaction. */
     byte vote(byte[] buffer, int from, int end, Obstacles obstacles) {
         decisivePart = NO_PART;
+        resolved = null;
         byte vote = voteOnName(buffer, from, end, obstacles);
         if (vote != Vote.YES) {
             return vote;
@@ -51,6 +57,8 @@ final class Conditions {
         // NO, and the transaction need not wait.
         vote = prepared.admits(end - from) ? Vote.YES : Vote.BUSY;
         boolean tooLarge = false;
+        boolean hasUpdates = false;
+        long resultBytes = 0;
         parts.reset(buffer, from, end - from);
         for (int part = 0; parts.next(); part++) {
             Item item = parts.has(Part.CONDITIONS) || !parts.changes() ? visible(parts) : null;
@@ -60,17 +68,50 @@ final class Conditions {
             } else if (!holds(parts, item)) {
                 decisivePart = part;
                 return Vote.NO;
+            } else if (parts.has(Part.UPDATE)) {
+                byte onUpdate = updates.vote(parts, item);
+                if (onUpdate != Vote.YES) {
+                    decisivePart = part;
+                    return onUpdate;
+                }
+                long length = updates.resultLength(parts, item);
+                tooLarge |= length > Math.max(itemMaxBytes, item.valueLength());
+                resultBytes += length;
+                hasUpdates = true;
             }
             tooLarge |= parts.valueLength() > itemMaxBytes;
         }
         if (vote != Vote.YES) {
             return vote;
         }
-        if (tooLarge) {
+        if (tooLarge || resultBytes > Updates.resultsMaxBytes(itemMaxBytes)) {
             counters.count(Counter.TOO_LARGE);
             return Vote.TOO_LARGE;
         }
-        growthBytes = growth(buffer, from, end);
+        if (!hasUpdates) {
+            return voteOnRoom(growth(buffer, from, end, false));
+        }
+        resolved = withResults(buffer, from, end);
+        // No budget of a gateway has counted these copies. Suppose a tiny request touches a large item in each
+        // partition.
+        return voteOnRoom(growth(resolved, 0, resolved.length, resultBytes > prepared.limitBytes()));
+    }
+
+    private byte[] withResults(byte[] buffer, int from, int end) {
+        ByteWriter out = new ByteWriter();
+        parts.reset(buffer, from, end - from);
+        for (int at = from; parts.next(); at = parts.position()) {
+            if (parts.has(Part.UPDATE)) {
+                updates.writeResult(parts, visible(parts), out);
+            } else {
+                out.putBytes(buffer, at, parts.position() - at);
+            }
+        }
+        return out.toByteArray();
+    }
+
+    private byte voteOnRoom(long bytes) {
+        growthBytes = bytes;
         if (!items.makeRoomFor(growthBytes, partitionMaxBytes)) {
             counters.countIf(!items.awaitsRoom(), Counter.OUT_OF_MEMORY);
             return items.awaitsRoom() ? Vote.BUSY : Vote.OUT_OF_MEMORY;
@@ -117,14 +158,16 @@ final class Conditions {
      * Returns by how many bytes the items may grow at most when the transaction commits. If there is room for all new
      * items, this is their total size. Otherwise this method subtracts the sizes of the old items that the new items
      * replace.
+     *
+     * @param needsRoomForCopies whether the new items need room beside the old items in any case
      */
-    private long growth(byte[] buffer, int from, int end) {
+    private long growth(byte[] buffer, int from, int end, boolean needsRoomForCopies) {
         long mostBytes = 0;
         parts.reset(buffer, from, end - from);
         while (parts.next()) {
             mostBytes += parts.has(Part.STORE) ? Item.sizeBytes(parts.keyLength, parts.valueLength()) : 0;
         }
-        if (items.isRoomFor(mostBytes, partitionMaxBytes)) {
+        if (needsRoomForCopies || items.isRoomFor(mostBytes, partitionMaxBytes)) {
             return mostBytes;
         }
         long growth = 0;

@@ -127,10 +127,10 @@ class TransactionTextTest {
     void aMistakeIsNamedWithItsLine() {
         assertThat(read("")).isEqualTo("transaction line 1: bad command line format");
         assertThat(read("set a 0 0 1\r\nx\r\nget a\r\n")).isEqualTo("transaction line 2: cannot be in a transaction");
-        for (String command : List.of("incr a 1", "touch a 1", "flush_all", "mg a v", "md a", "begin", "nonsense")) {
+        for (String command : List.of("gat 1 a", "ma a", "flush_all", "mg a v", "md a", "begin", "nonsense")) {
             assertThat(read(command + "\r\n")).as(command).isEqualTo("transaction line 1: cannot be in a transaction");
         }
-        assertThat(read("append a 0 0 1\r\nx\r\n")).isEqualTo("transaction line 1: cannot be in a transaction");
+        assertThat(read("incr a -1\r\n")).isEqualTo("transaction line 1: invalid numeric delta argument");
         assertThat(read("ms a 1\r\nx\r\n")).isEqualTo("transaction line 1: cannot be in a transaction");
         assertThat(read("set a 0 0 x\r\n")).isEqualTo("transaction line 1: bad command line format");
         assertThat(read("set a 0 0 1\r\n")).isEqualTo(WRONG_LENGTH);
@@ -139,7 +139,15 @@ class TransactionTextTest {
         assertThat(read("once a x\r\n")).isEqualTo("transaction line 1: bad command line format");
         assertThat(read("check " + "k".repeat(251) + " 1\r\n"))
                 .isEqualTo("transaction line 1: bad command line format");
-        assertThat(read("delete a\r\ncheck a 1\r\n")).isEqualTo("transaction line 2: the key was there before");
+        for (String twice : List.of(
+                "delete a\nincr a 1",
+                "check a 1\ncheck a 1",
+                "once a 1\ncheck a 0",
+                "check a 0\nonce a 1",
+                "once a 1\ndelete a",
+                "delete a\nonce a 1")) {
+            assertThat(read(twice)).as(twice).isEqualTo("transaction line 2: the key was there before");
+        }
         assertThat(read("once a 1\r\nonce b 1\r\n")).isEqualTo("transaction line 2: it has a name already");
     }
 
@@ -156,7 +164,7 @@ class TransactionTextTest {
     @Test
     void anyTextIsReadOrRefused() {
         Random random = new Random(7);
-        String alphabet = "set check once delete cas add 0 1 2 \r\n\r\n  \n\n a b";
+        String alphabet = "set check once delete cas add incr touch append 0 1 2 \r\n\r\n  \n\n a b";
         for (int i = 0; i < 20_000; i++) {
             StringBuilder value = new StringBuilder();
             for (int length = random.nextInt(40); length > 0; length--) {

@@ -40,7 +40,7 @@ class ClusterTransactionsTest {
     @Test
     void aMistakeIsNamedWithItsLine() {
         TextClient client = running(3).withLatency().client(1);
-        assertThat(client.ask(Bank.transaction("set a 0 0 1\r\nx", "incr a 1")))
+        assertThat(client.ask(Bank.transaction("set a 0 0 1\r\nx", "get a")))
                 .isEqualTo("CLIENT_ERROR transaction line 2: cannot be in a transaction");
         assertThat(client.value("a")).isNull();
     }

@@ -47,6 +47,9 @@ class KeptEntriesTest {
     private static final List<String> WITH_QUEUE =
             List.of("tr-prepare-with-start-time", "tr-prepare-waiting", "fetch-of-old-proxy");
 
+    private static final List<String> WITH_UPDATES =
+            List.of("set", "add", "set-relative-exptime", "tr-prepare-updates");
+
     static {
         plain("set", Command.set("a", 7, 0, "one"));
         plain("set-relative-exptime", Command.set("hour", -1, 3_600, "x"));
@@ -124,6 +127,13 @@ class KeptEntriesTest {
         waiter("prepare-with-start-time", 1);
         waiter("prepare-waiting", 2);
         item("fetch-of-old-proxy", "q", new ItemCommand().fetch().with(Options.UNSEEN));
+        ByteWriter updates = new ByteWriter();
+        part("a").extend(Op.PREPEND, bytes(">"), 0, 1).writeTo(updates);
+        part("b").count(Op.DECR, 2).writeTo(updates);
+        part("hour").present().touch(60).writeTo(updates);
+        COMMANDS.put(
+                "tr-prepare-updates",
+                out -> TransactionCommands.prepare(out, id(1), 1, 2_000, TWO_PARTICIPANTS, 600, updates));
     }
 
     private static void plain(String name, Command command) {
@@ -250,6 +260,7 @@ class KeptEntriesTest {
         requireState(OF_27D0EF0, "results", "store snapshot");
         requireState(OF_FABE4457, "results with runs", "store snapshot with a run");
         requireState(WITH_QUEUE, "results with a queue", "store snapshot 7");
+        requireState(WITH_UPDATES, "results with updates", "store snapshot 7 with updates");
     }
 
     private static void requireState(List<String> commands, String results, String snapshot) {

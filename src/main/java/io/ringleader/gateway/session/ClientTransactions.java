@@ -131,13 +131,25 @@ public final class ClientTransactions {
         return coordinator.haveRoom(next.plan(), 3);
     }
 
-    /** Begins a transaction without a mistake. The handler receives the result, as for any other write. */
-    void begin(Parsed request, ResultHandler handler) {
+    /**
+     * Begins a transaction whose text has no mistake. The handler receives the result, as for any other write.
+     *
+     * @param onMistake called instead of the handler if an update does not fit its item
+     */
+    void begin(Parsed request, ResultHandler handler, Consumer<String> onMistake) {
         coordinator.begin(request.plan(), new Coordinator.Client() {
             @Override
             public void onVerdict(byte verdict, byte[] refusedKey) {
-                byte[] result = resultOf(verdict);
-                handler.onResult(true, 0, result, 0, result.length);
+                if (verdict == Vote.NON_NUMERIC) {
+                    onMistake.accept(
+                            "cannot increment or decrement non-numeric value of " + new String(refusedKey, US_ASCII));
+                } else if (verdict == Vote.OVERFLOW) {
+                    onMistake.accept("cannot increment " + new String(refusedKey, US_ASCII) + " beyond "
+                            + Long.toUnsignedString(-1));
+                } else {
+                    byte[] result = resultOf(verdict);
+                    handler.onResult(true, 0, result, 0, result.length);
+                }
             }
 
             @Override

@@ -54,6 +54,10 @@ final class OneShotTransactions {
             return;
         }
         step.onTransactionSent();
-        services.transactions().begin(parsed, outcomes.handlerOf(number, () -> step.onTransactionEnded(keys)));
+        Runnable onEnd = () -> step.onTransactionEnded(keys);
+        services.transactions().begin(parsed, outcomes.handlerOf(number, onEnd), mistake -> {
+            onEnd.run();
+            outcomes.setMistake(number, mistake);
+        });
     }
 }

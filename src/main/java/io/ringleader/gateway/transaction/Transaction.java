@@ -54,15 +54,15 @@ final class Transaction extends CommitRequest {
                 coordinator.counts.repeated += verdict == Vote.DONE ? 1 : 0;
                 answer(client -> client.onVerdict(verdict, null));
             }
-            case Vote.NO, Vote.TOO_LARGE, Vote.OUT_OF_MEMORY -> refuse(verdict, votes);
             case Vote.BUSY, Vote.GONE, Vote.NOTHING -> onNoVerdict();
-            default -> {}
+            case Votes.NONE -> {}
+            default -> refuse(verdict, votes);
         }
     }
 
     private void refuse(byte verdict, Votes votes) {
         coordinator.counts.refused++;
-        answer(client -> client.onVerdict(verdict, votes.refusedKey()));
+        answer(client -> client.onVerdict(verdict, votes.refusedKey(verdict)));
     }
 
     private void onNoVerdict() {

@@ -132,13 +132,13 @@ final class Votes {
                 return onRelease == NONE ? NONE : Vote.GONE;
             }
         }
-        byte decisive = firstOf(Vote.NO, Vote.TOO_LARGE, Vote.OUT_OF_MEMORY, Vote.BUSY, Vote.GONE);
+        byte decisive = refusal() != NONE ? refusal() : firstOf(Vote.BUSY, Vote.GONE);
         return decisive == NONE ? Vote.NOTHING : decisive;
     }
 
     /** Returns the vote that refuses the transaction if its name is unused; {@link #NONE} if there is none. */
     byte refusal() {
-        return firstOf(Vote.NO, Vote.TOO_LARGE, Vote.OUT_OF_MEMORY);
+        return firstOf(Vote.NO, Vote.NON_NUMERIC, Vote.OVERFLOW, Vote.TOO_LARGE, Vote.OUT_OF_MEMORY);
     }
 
     private byte firstOf(byte... wanted) {
@@ -159,10 +159,10 @@ final class Votes {
         return -1;
     }
 
-    /** Returns a key that did not meet the client's condition; null if there is none. */
-    byte[] refusedKey() {
-        int i = voterOf(Vote.NO);
-        return i < 0 ? null : plan.key(partitions[i], causes[i]);
+    /** Returns the key that has caused this refusal; null if no single key has. */
+    byte[] refusedKey(byte refusal) {
+        int i = voterOf(refusal);
+        return causes[i] < 0 ? null : plan.key(partitions[i], causes[i]);
     }
 
     /** Whether a participant has named a locked key for which its queue had no room. */

@@ -49,7 +49,7 @@ final class BatchCheck {
      * A batch that may go to a replica.
      *
      * @param resultBytes the largest size that the results of its writes can have
-     * @param hasStartTime whether only replicas with queues for locks can read the batch
+     * @param hasStartTime whether only replicas of release 1.0.0 or later can read the batch
      */
     record Checked(BatchRequest request, long resultBytes, boolean hasStartTime) {}
 
@@ -171,7 +171,10 @@ final class BatchCheck {
         if (prepare.op() == Op.RUN) {
             return checkRun(new CommandReader().reset(bytes, from, prepare.position() - from), partition);
         }
-        checkParts(new PartReader().reset(bytes, from, prepare.position() - from), partition);
+        checkParts(
+                new PartReader().reset(bytes, from, prepare.position() - from),
+                partition,
+                TransactionCommands.hasStartTime(bytes, prepare.valueOffset()));
         return 0;
     }
 
@@ -194,7 +197,7 @@ final class BatchCheck {
         return Math.min(resultBytes, RunExecutor.RESULTS_MAX_BYTES);
     }
 
-    private void checkParts(PartReader part, int partition) {
+    private void checkParts(PartReader part, int partition, boolean hasStartTime) {
         Set<ByteBuffer> keys = new HashSet<>();
         while (part.next()) {
             demand(
@@ -202,9 +205,11 @@ final class BatchCheck {
                             && keys.size() <= COMMANDS_MAX,
                     "list of keys");
             checkKey(part.buffer(), part.keyOffset, part.keyLength, partition);
+            demand(!part.has(Part.RENEW), "part"); // only a replica makes such a part
+            demand(hasStartTime || !part.isNew(), "part without a start time");
             if (part.has(Part.EXACT)) {
                 demand(part.exptime < NUMBER_MAX, "expiry");
-            } else if (part.has(Part.STORE)) {
+            } else if (part.has(Part.STORE) || (part.has(Part.UPDATE) && part.op == Op.TOUCH)) {
                 checkExptime(part.exptime);
             }
         }

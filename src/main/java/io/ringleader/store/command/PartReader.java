@@ -15,6 +15,10 @@ public final class PartReader extends ByteCursor {
     public int attributes;
     public long newCas;
 
+    // Only with Part.UPDATE
+    public byte op;
+    public long delta;
+
     public PartReader() {
         super("part of a transaction");
     }
@@ -43,31 +47,56 @@ public final class PartReader extends ByteCursor {
         keyOffset = position;
         position += keyLength;
         bits = buffer[position++] & 0xff;
+        cas = has(Part.CAS) ? readLong() : 0;
+        digest = has(Part.SAME) ? readLong() : 0;
+        if (has(Part.EXACT) && !has(Part.STORE)) {
+            need(1);
+            op = buffer[position++];
+            bits = (bits & ~Part.EXACT) | (op == Op.SET ? Part.STORE | Part.RENEW : Part.UPDATE);
+        }
         if (!Part.areLegal(bits)) {
             throw new MalformedBytesException(
                     "A part of a transaction has illegal bits: " + Integer.toHexString(bits) + ".");
         }
-        cas = has(Part.CAS) ? readLong() : 0;
-        digest = has(Part.SAME) ? readLong() : 0;
+        readChange();
+        return true;
+    }
+
+    private void readChange() {
         valueOffset = position;
         valueLength = 0;
-        if (has(Part.STORE)) {
+        if (has(Part.UPDATE)) {
+            readUpdate();
+        } else if (has(Part.STORE)) {
             clientFlags = readInt();
-            exptime = has(Part.EXACT) ? readLong() : readExptime();
+            exptime = has(Part.EXACT) ? readLong() : readExptime(has(Part.ONCE));
             readValue();
         }
         attributes = 0;
         newCas = 0;
-        if (has(Part.EXACT)) {
+        if (has(Part.EXACT | Part.RENEW)) {
             need(1);
             attributes = buffer[position++];
             newCas = readLong();
-            if ((attributes & ~ItemAttributes.ALL) != 0 || exptime < 0) {
+            if ((attributes & ~ItemAttributes.ALL) != 0 || (has(Part.EXACT) && exptime < 0)) {
                 throw new MalformedBytesException(
                         "A part of a transaction stores an item with illegal marks or expiry.");
             }
         }
-        return true;
+    }
+
+    private void readUpdate() {
+        switch (op) {
+            case Op.INCR, Op.DECR -> delta = readLong();
+            case Op.APPEND, Op.PREPEND -> readValue();
+            case Op.TOUCH -> exptime = readExptime();
+            default -> throw new MalformedBytesException("A part of a transaction has the illegal update " + op + ".");
+        }
+    }
+
+    /** See {@link Part#isNew}. */
+    public boolean isNew() {
+        return Part.areNew(bits);
     }
 
     public boolean has(int bit) {

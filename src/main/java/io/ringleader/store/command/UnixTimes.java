@@ -11,6 +11,9 @@ public record UnixTimes(long senderMillis, long partitionMillis) {
     /** The largest exptime that is a duration: 30 days. A larger exptime is a point in time. */
     public static final long MAX_RELATIVE_SECONDS = 60 * 60 * 24 * 30;
 
+    /** The exptime of a transaction's name is a duration below this number, which is a date in 2001. */
+    private static final long NAME_DATES_FROM = 1_000_000_000;
+
     private static final long MILLIS_PER_SECOND = 1_000;
 
     /**
@@ -25,6 +28,12 @@ public record UnixTimes(long senderMillis, long partitionMillis) {
             return exptime;
         }
         return leftSeconds <= 0 ? -1 : leftSeconds;
+    }
+
+    /** Suppose a name must last for 90 days: as a date in 1970, it would expire at once, and its transaction could be repeated. */
+    long ofNameToPartition(long exptime) {
+        boolean isLongDuration = exptime > MAX_RELATIVE_SECONDS && exptime < NAME_DATES_FROM;
+        return isLongDuration ? exptime + 1 + partitionMillis / MILLIS_PER_SECOND : toPartition(exptime);
     }
 
     /** @param exptime see {@link CommandWriter} */

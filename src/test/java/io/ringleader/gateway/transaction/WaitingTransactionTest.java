@@ -264,6 +264,15 @@ class WaitingTransactionTest {
     }
 
     @Test
+    void noUpdateIsSentBeforeAllNodesKnowIt() {
+        side.coordinator.useQueues(() -> false);
+        client.says(Bank.transaction("incr k 1") + "\r\n");
+        assertThat(side.asked).isEmpty();
+        assertThat(client.heard())
+                .isEqualTo("SERVER_ERROR not applied: this transaction needs release 1.0.0 or later on all nodes\r\n");
+    }
+
+    @Test
     void noStartTimeIsSentBeforeAllNodesKnowQueues() {
         side.coordinator.useQueues(() -> false);
         sendForBoth();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.gateway.BatchResult;
 import io.ringleader.gateway.link.LinkMessage;
 import io.ringleader.node.OneThreadCluster;
+import io.ringleader.store.Participant;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Encodable;
 import io.ringleader.store.command.Notice;
@@ -50,6 +51,16 @@ class StartTimesOfProxiesTest {
         assertThat(prepare(2, nowMicros())).isEqualTo(Vote.WAITING);
         assertThat(prepare(3, 1)).isEqualTo(Vote.WAITING);
         assertThat(noticeAfterAbort(1).id()).isEqualTo(link.transaction(2));
+    }
+
+    /** Only a start time makes the node check that all replicas can read the entry. */
+    @Test
+    void anUpdateNeedsAStartTime() {
+        ByteWriter parts = new ByteWriter();
+        Participant.part(cluster.keyOf(0, 0)).count(Op.INCR, 1).writeTo(parts);
+        Encodable prepare =
+                out -> TransactionCommands.prepare(out, link.transaction(1), 1, 1_500, new int[] {0}, parts);
+        assertThat(link.ask(link.writes(0, 0, List.of(prepare))).status()).isEqualTo(BatchResult.Status.REFUSED);
     }
 
     @Test
