@@ -29,4 +29,9 @@ public interface Bank extends Closeable {
      * @return empty if the transaction took effect; otherwise the current accounts, for the next attempt
      */
     Optional<List<Account>> writeOrReread(List<Account> accounts) throws IOException;
+
+    /** Moves 1 in a single request. Returns false, and does nothing, if the clients of this bank must read first. */
+    default boolean tryToMoveWithoutReading(String source, String target) throws IOException {
+        return false;
+    }
 }

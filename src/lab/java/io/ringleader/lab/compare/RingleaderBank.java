@@ -12,11 +12,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Accounts in Ringleader. A client reads them with a pipeline of {@code gets}, and writes them with a transaction of {@code cas}. */
+/** Accounts in Ringleader. A client reads them with a pipeline of {@code gets}, and writes them with a transaction of {@code cas}, or it lets the partitions count. */
 final class RingleaderBank implements Bank {
     private final SocketClient client;
+    private final boolean counts;
 
-    RingleaderBank(InetSocketAddress server, Duration patience) throws IOException {
+    /** @param counts whether a transfer is one request with {@code decr} and {@code incr} */
+    RingleaderBank(InetSocketAddress server, Duration patience, boolean counts) throws IOException {
+        this.counts = counts;
         client = new SocketClient(server, patience);
     }
 
@@ -35,7 +38,9 @@ final class RingleaderBank implements Bank {
                 throw new IOException("The answer to \"gets " + key + "\" is \"" + line.text() + "\".");
             }
             accounts.add(new Account(
-                    key, Long.parseLong(client.blockOf(line)), line.cas().orElseThrow()));
+                    key,
+                    Long.parseLong(client.blockOf(line).strip()),
+                    line.cas().orElseThrow()));
             expect("END", client.line());
         }
         return accounts;
@@ -50,6 +55,14 @@ final class RingleaderBank implements Bank {
         }
         expect("STORED", answer);
         return Optional.empty();
+    }
+
+    @Override
+    public boolean tryToMoveWithoutReading(String source, String target) throws IOException {
+        if (counts) {
+            expect("STORED", transact(Stream.of("decr " + source + " 1\r\n", "incr " + target + " 1\r\n")));
+        }
+        return counts;
     }
 
     private static String command(String verb, String key, long balance, String suffix) {

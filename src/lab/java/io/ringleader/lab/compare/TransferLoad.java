@@ -92,7 +92,9 @@ final class TransferLoad {
     }
 
     private void transfer(Bank bank, String source, String target, long deadlineNanos) throws IOException {
-        Optional<List<Account>> read = Optional.of(bank.read(List.of(source, target)));
+        Optional<List<Account>> read = bank.tryToMoveWithoutReading(source, target)
+                ? Optional.empty()
+                : Optional.of(bank.read(List.of(source, target)));
         while (read.isPresent()) {
             if (nanoClock.getAsLong() - deadlineNanos > 0) {
                 throw new IOException(

@@ -22,7 +22,8 @@ final class Transfers {
     private static final int MANY = 1_000;
     private static final int FEW = 4;
 
-    private record Traffic(String name, long linkNanos, int accounts) {
+    /** @param counts whether this build uses decr and incr. The other systems read first in any case */
+    private record Traffic(String name, long linkNanos, int accounts, boolean counts) {
         Row rate() {
             return new Row(PREFIX + name, "per second", true);
         }
@@ -37,10 +38,14 @@ final class Transfers {
     }
 
     private static final List<Traffic> LOADS = List.of(
-            new Traffic("0.5 ms links, 1,000 accounts", Zones.LINK_NANOS, MANY),
-            new Traffic("0.5 ms links, 4 accounts", Zones.LINK_NANOS, FEW),
-            new Traffic("10 ms links, 1,000 accounts", FAR_LINK_NANOS, MANY),
-            new Traffic("10 ms links, 4 accounts", FAR_LINK_NANOS, FEW));
+            new Traffic("0.5 ms links, 1,000 accounts", Zones.LINK_NANOS, MANY, false),
+            new Traffic("0.5 ms links, 1,000 accounts, incr", Zones.LINK_NANOS, MANY, true),
+            new Traffic("0.5 ms links, 4 accounts", Zones.LINK_NANOS, FEW, false),
+            new Traffic("0.5 ms links, 4 accounts, incr", Zones.LINK_NANOS, FEW, true),
+            new Traffic("10 ms links, 1,000 accounts", FAR_LINK_NANOS, MANY, false),
+            new Traffic("10 ms links, 1,000 accounts, incr", FAR_LINK_NANOS, MANY, true),
+            new Traffic("10 ms links, 4 accounts", FAR_LINK_NANOS, FEW, false),
+            new Traffic("10 ms links, 4 accounts, incr", FAR_LINK_NANOS, FEW, true));
 
     static final List<Row> ROWS =
             LOADS.stream().flatMap(traffic -> traffic.rows().stream()).toList();
@@ -84,8 +89,7 @@ final class Transfers {
                 system.delay(Zones.LINK_NANOS, Zones.SYNC_NANOS);
                 turns.start(system);
                 // Every warm-up has the fast links, because Java compiles only code that runs often.
-                turns.warmUp(
-                        system, loads, traffic -> load(system, traffic.accounts, 0, traffic.accounts == FEW ? 0.1 : 2));
+                turns.warmUp(system, loads, traffic -> load(system, traffic, 0, traffic.accounts == FEW ? 0.1 : 2));
             }
             // All rounds of a load follow each other, so the systems must adapt to slower links only once.
             for (Traffic traffic : loads) {
@@ -105,7 +109,7 @@ final class Transfers {
         for (int round = 1; round <= rounds; round++) {
             long seed = round;
             for (Candidate system : Turns.order(systems, round)) {
-                Result result = turns.measure(system, () -> load(system, traffic.accounts, seed, seconds));
+                Result result = turns.measure(system, () -> load(system, traffic, seed, seconds));
                 Rounds.say("%s: %s: %s per second, and all balances are right"
                         .formatted(system.name, traffic.rate().title(), Figures.number(result.perSecond())));
                 figures.add(traffic.rate(), system.name, round, result.perSecond());
@@ -114,21 +118,23 @@ final class Transfers {
         }
     }
 
-    private static Result load(Candidate system, int accounts, long seed, double forSeconds)
+    private Result load(Candidate system, Traffic traffic, long seed, double forSeconds)
             throws IOException, InterruptedException {
+        int accounts = traffic.accounts;
+        boolean counts = traffic.counts && system.equals(systems.get(0));
         try {
-            return new TransferLoad(client -> connect(system, client), accounts, System::nanoTime)
+            return new TransferLoad(client -> connect(system, client, counts), accounts, System::nanoTime)
                     .run(CLIENTS, seed, Turns.LEAD_IN_SECONDS, forSeconds);
         } catch (IOException e) {
             throw new IOException(system.name + ", " + accounts + " accounts: " + e.getMessage(), e);
         }
     }
 
-    private static Bank connect(Candidate system, int client) throws IOException {
+    private static Bank connect(Candidate system, int client, boolean counts) throws IOException {
         InetSocketAddress server = system.servers.get(client % system.servers.size());
         return system instanceof Etcd
                 ? new EtcdBank(server, ZonedCluster.PATIENCE)
-                : new RingleaderBank(server, ZonedCluster.PATIENCE);
+                : new RingleaderBank(server, ZonedCluster.PATIENCE, counts);
     }
 
     private String table() {
