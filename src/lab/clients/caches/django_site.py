@@ -2,6 +2,7 @@
 import os
 import sys
 from importlib.util import find_spec
+from urllib.parse import unquote
 
 import django
 import django_settings
@@ -80,7 +81,11 @@ def ask_limiters(name: str) -> list[bool]:
 
 
 def attempt(name: str) -> str:
-    return "passed" if may_log_in(name) else "denied"
+    return "passed" if may_log_in(unquote(name)) else "denied"
+
+
+def try_lock(name: str) -> str:
+    return "passed" if lock(unquote(name)) else "denied"
 
 
 def clear() -> str:
@@ -88,7 +93,7 @@ def clear() -> str:
     return "cleared"
 
 
-COMMANDS = {"keep": keep, "check": check, "clear": clear, "attempt": attempt}
+COMMANDS = {"keep": keep, "check": check, "clear": clear, "attempt": attempt, "lock": try_lock}
 with connection.schema_editor() as editor:
     editor.create_model(Article)
 for line in sys.stdin:

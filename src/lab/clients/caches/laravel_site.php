@@ -51,11 +51,12 @@ while (($line = fgets(STDIN)) !== false) {
     $answer = match ($command) {
         'page' => page($app['cache']->store(), (int) $name, (int) $size),
         'clear' => $app['cache']->store()->flush() ? 'cleared' : 'error not cleared',
-        'attempt' => $mayLogIn($name) ? 'passed' : 'denied',
+        'attempt' => $mayLogIn(urldecode($name)) ? 'passed' : 'denied',
+        'lock' => $lock(urldecode($name))->get() ? 'passed' : 'denied',
         'keep' => ($ids[$name] = log_in($app, $name)) && $lock($name)->get() && $limiter->hit("login-$name", 3600) === 1
-            ? 'kept' : 'error not kept',
+            && Cache::lock("usual-$name", 3600)->get() ? 'kept' : 'error not kept',
         'check' => session_of($app, $ids[$name])->get('user') === $name && !$lock($name)->get() && $limiter->attempts("login-$name") == 1
-            ? 'kept' : 'lost',
+            && !Cache::lock("usual-$name", 3600)->get() ? 'kept' : 'lost',
     };
     fwrite(STDOUT, "$answer\n");
 }

@@ -47,7 +47,11 @@ def page(number, size)
 end
 
 def attempt(name)
-  may_log_in(name) ? 'passed' : 'denied'
+  may_log_in(Rack::Utils.unescape(name)) ? 'passed' : 'denied'
+end
+
+def try_lock(name)
+  lock(Rack::Utils.unescape(name)) ? 'passed' : 'denied'
 end
 
 def keep(name)
@@ -65,7 +69,7 @@ def clear
 end
 
 $stdin.each_line do |line|
-  puts send(*line.split)
+  puts send(*line.sub(/\Alock /, 'try_lock ').split)
 rescue StandardError => e
   puts "error #{e.inspect}"
 end

@@ -5,10 +5,11 @@ Beside the pages, they keep sessions, locks and rate limits. Meanwhile each of t
 is killed with SIGKILL and started again. The exit code is 1 if a site gets an error, if a session, lock or limit is lost or is
 missing in the backup, if a page survives the clearing, or if the cache does not work at the end.
 
-Then each rate limit must hold for concurrent attempts, and in a memory that is full of kept items.
+Then each rate limit must hold for concurrent attempts, and in a memory that is full of kept items. Locks and limits must work
+for any name of a user.
 
-A site reads lines "page NUMBER BYTES", "clear", "keep NAME", "check NAME" and "attempt NAME". It answers "hit", "miss", "cleared",
-"kept", "lost", "passed", "denied" or "error ...".
+A site reads lines "page NUMBER BYTES", "clear", "keep NAME", "check NAME", "attempt NAME" and "lock NAME". The last two names are
+encoded as in a URL. The site answers "hit", "miss", "cleared", "kept", "lost", "passed", "denied" or "error ...".
 """
 import collections
 import contextlib
@@ -19,6 +20,7 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from urllib.parse import quote
 
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
@@ -36,6 +38,9 @@ PAGES_PER_SESSION = 10
 RECENT_PAGES = 10
 PAGES_PER_CLEARING = 700
 LIMIT, ATTEMPTS, RIVALS = 3, 20, 4
+ODD_NAMES = ["ann lee", "Zoë", "a\r\nb", "a\n", "a\0b", "x" * 300, "ë" * 125]
+# Instances with an earlier recipe use these keys, too.
+SHARED_KEYS = {"Django": [":1:lock:", ":1:logins:"], "Laravel": ["kept:", "kept:logins:"], "Rails": ["app:lock:", "app:rate-limit:"]}
 SITES = [
     *Client("Django", "django_site.py", DJANGO).releases(CONDA, SID),  # only the chroot has allauth and REST framework
     *Client("Laravel", "laravel_site.php", debian("php-illuminate-session")).releases(SID),
@@ -103,6 +108,16 @@ class Visits:
         with ThreadPoolExecutor(RIVALS) as threads:
             return sum(threads.map(rival, range(RIVALS)))
 
+    def serves(self, name: str) -> bool:
+        """Returns whether a new user of this name has a working lock and a working rate limit."""
+        word = quote(self.prefix + name)
+        answers = [self.ask(f"{command} {word}") for command in ["lock"] * 2 + ["attempt"] * (LIMIT + 1)]
+        return answers == ["passed", "denied"] + ["passed"] * LIMIT + ["denied"]
+
+    def keeps_valid_keys(self) -> bool:
+        keys = [f"{start}{self.prefix}valid" for start in SHARED_KEYS.get(self.site.name, [])]
+        return self.serves("valid") and all(ask("127.0.0.1", f"mg {key}\r\n".encode()) == b"HD\r\n" for key in keys)
+
     def hits(self) -> int:
         return sum(self.ask(self.page(PAGE_SIZES[0])) == "hit" for _ in range(RECENT_PAGES))
 
@@ -152,6 +167,18 @@ def show(cluster: Cluster, all_visits: list[Visits]) -> bool:
     return is_well
 
 
+def show_names(all_visits: list[Visits]) -> bool:
+    """Prints the table of odd names, and returns whether all of them work."""
+    print("\n| site | names that are locked out | valid keys stay as they are |\n| --- | --- | --- |")
+    is_well = True
+    for visits in all_visits:
+        locked_out = [name[:10] for name in ODD_NAMES if not visits.serves(name)]
+        keeps_keys = visits.keeps_valid_keys()
+        print(f"| {visits.title} | {locked_out or 'none'} | {'yes' if keeps_keys else 'no'} |")
+        is_well &= keeps_keys and not locked_out
+    return is_well
+
+
 def fill_with_kept_items() -> None:
     keys = itertools.count()
     for size in (200_000, 10_000, 500, 1):
@@ -185,7 +212,7 @@ def try_together(sites: list[Client]) -> bool:
             running.callback(visits.process.stop)
             if visits.ask("clear") != "cleared":
                 sys.exit(f"{visits.title} does not work; see {visits.log.name}.")
-        return all([show(cluster, all_visits), show_limits(all_visits)])
+        return all([show(cluster, all_visits), show_names(all_visits), show_limits(all_visits)])
 
 
 def main() -> None:

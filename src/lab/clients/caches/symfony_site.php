@@ -24,7 +24,8 @@ while (($line = fgets(STDIN)) !== false) {
         $answer = match ($command) {
             'page' => page($pages, (int) $name, (int) $size),
             'clear' => $pages->clear() ? 'cleared' : 'error not cleared',
-            'attempt' => $mayLogIn($name) ? 'passed' : 'denied',
+            'attempt' => $mayLogIn(urldecode($name)) ? 'passed' : 'denied',
+            'lock' => ($held[] = $lock(urldecode($name)))->acquire() ? 'passed' : 'denied', // a lock ends with its object
             'keep' => $sessions->write($name, $name)
                 && $locks->createLock($name, 3600, false)->acquire()
                 && $limits->create($name)->consume(3)->isAccepted() ? 'kept' : 'error not kept',

@@ -97,13 +97,13 @@ class ClientsPageTest {
             Django  | KEY_PREFIX": "(.*?)"                 | :1:views.decorators.cache.cache_page | true
             Django  | KEY_PREFIX": "(.*?)"                 | :1:allauth:rl:login_failed:5b1f      | false
             Django  | KEY_PREFIX": "(.*?)"                 | :1:throttle_anon_127.0.0.1           | false
-            Laravel | .memcached' => .server.*?> '(.*?)'   | product.7                            | true
-            Laravel | .memcached' => .server.*?> '(.*?)'   | framework/schedule-5b1f              | false
-            Laravel | .memcached' => .server.*?> '(.*?)'   | laravel_unique_job:Mail:7            | false
-            Laravel | .memcached' => .server.*?> '(.*?)'   | laravel-queue-overlap:Mail:7         | false
-            Laravel | .memcached' => .server.*?> '(.*?)'   | illuminate:queues:paused             | false
-            Laravel | .memcached' => .server.*?> '(.*?)'   | illuminate:schedule:paused           | false
-            Laravel | .memcached' => .server.*?> '(.*?)'   | illuminate:foundation:down           | false
+            Laravel | .memcached'.*?prefix' => '(.*?)'     | product.7                            | true
+            Laravel | .memcached'.*?prefix' => '(.*?)'     | framework/schedule-5b1f              | false
+            Laravel | .memcached'.*?prefix' => '(.*?)'     | laravel_unique_job:Mail:7            | false
+            Laravel | .memcached'.*?prefix' => '(.*?)'     | laravel-queue-overlap:Mail:7         | false
+            Laravel | .memcached'.*?prefix' => '(.*?)'     | illuminate:queues:paused             | false
+            Laravel | .memcached'.*?prefix' => '(.*?)'     | illuminate:schedule:paused           | false
+            Laravel | .memcached'.*?prefix' => '(.*?)'     | illuminate:foundation:down           | false
             Laravel | .kept' => .server.*?> '(.*?)'        | aSessionId                           | false
             Rails   | namespace: '(.*?)'                   | :views/products/7                    | true
             Rails   | namespace: '(.*?)'                   | :_session_id:2::5b1f                 | false
