@@ -414,6 +414,8 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <include>docs/transaction/*.java</include>
+              <include>src/test/resources/transaction/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>2.103.0</version>

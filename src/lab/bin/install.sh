@@ -2,7 +2,7 @@
 # Installs programs that tests need, unless they are there: all of them, or those that you name. Installing needs root and apt-get.
 #   src/lab/bin/install.sh memcached chromium
 set -euo pipefail
-(($#)) || set -- memcached promtool chromium ip pymemcache php lintian cc haproxy openssl
+(($#)) || set -- memcached promtool chromium ip pymemcache php dalli lintian cc haproxy openssl
 
 has() { command -v "$@" >/dev/null; }
 packages=()
@@ -14,6 +14,8 @@ for name; do
         ip) has ip || packages+=(iproute2) ;;
         pymemcache) /usr/bin/python3 -c 'import pymemcache' 2>/dev/null || packages+=(python3-pymemcache) ;;
         php) php --ri memcached &>/dev/null || packages+=(php-cli php-memcached) ;;
+        dalli) ruby -rdalli -e '' 2>/dev/null || packages+=(ruby ruby-dalli) ;;
+        phpcs) has phpcs || packages+=(php-codesniffer) ;;
         cc) { has cc && [[ -e /usr/include/stdio.h ]]; } || packages+=(gcc libc6-dev) ;;
         etcd) has etcd || packages+=(etcd-server) ;;
         qemu) has qemu-system-x86_64 || packages+=(qemu-system-x86) ;;

@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
 # Runs the usual linter on each script that release 0.6.0 did not have, and the type checker on such Python outside src/test.
-# It installs a linter when a script needs it.
+# It checks PHP and Ruby only in docs and src/test. It installs a linter when a script needs it.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 
 added=$(git diff --name-only --find-renames --diff-filter=A dc3a17da && git ls-files --others --exclude-standard)
-shell=() python=() javascript=()
+shell=() python=() javascript=() php=() ruby=()
 while read -r file; do
     [[ -f $file ]] || continue
     case "$file $(sed -n '1{/^#!/p};q' "$file")" in
         *'.sh '* | *'#!'*[/\ ]sh* | *'#!'*bash*) shell+=("$file") ;;
         *'.py '* | *'#!'*python*) python+=("$file") ;;
         *'.js '* | *.[cm]'js '* | *'#!'*node*) javascript+=("$file") ;;
+        docs/*'.php '* | src/test/*'.php '*) php+=("$file") ;;
+        docs/*'.rb '* | src/test/*'.rb '*) ruby+=("$file") ;;
     esac
 done <<<"$added"
 
@@ -31,4 +33,12 @@ if ((${#javascript[@]})); then
     npm install --loglevel=error --no-audit --no-fund --prefix target/eslint eslint@9.39.1 @eslint/js@9.39.1 globals@16.5.0 >/dev/null
     NODE_PATH=target/eslint/node_modules target/eslint/node_modules/.bin/eslint --config .ci/eslint.config.cjs "${javascript[@]}"
 fi
-echo "The linters accept ${#shell[@]} shell, ${#python[@]} Python and ${#javascript[@]} JavaScript files."
+if ((${#php[@]})); then
+    src/lab/bin/install.sh phpcs
+    phpcs -q --standard=PSR12 "${php[@]}"
+fi
+if ((${#ruby[@]})); then
+    src/lab/bin/install.sh rubocop
+    rubocop --config .ci/rubocop.yml --cache false --format quiet "${ruby[@]}"
+fi
+echo "The linters accept ${#shell[@]} shell, ${#python[@]} Python, ${#php[@]} PHP, ${#ruby[@]} Ruby and ${#javascript[@]} JavaScript files."

@@ -1,0 +1,114 @@
+// Ringleader's transactions for spymemcached. Copy this file into your application. Apache License 2.0.
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.util.concurrent.ExecutionException;
+import net.spy.memcached.CachedData;
+import net.spy.memcached.MemcachedClient;
+import net.spy.memcached.internal.OperationFuture;
+import net.spy.memcached.ops.StatusCode;
+import net.spy.memcached.transcoders.SerializingTranscoder;
+
+/**
+ * Collects commands, and sends them in one request. An invalid key or number throws, and adds no command.
+ *
+ * <p>A command that stores a value also replaces the expiry and the flags of the item. An exptime of 0 means forever.
+ * With the flags 0, spymemcached reads a value as a string in UTF-8.
+ */
+public final class Transaction {
+    private static final byte[] LINE_END = {'\r', '\n'};
+
+    /** The usual transcoder would compress a transaction of more than 16 KiB. */
+    private static final SerializingTranscoder UNCHANGED = new SerializingTranscoder() {
+        @Override
+        public CachedData encode(Object bytes) {
+            return new CachedData(0, (byte[]) bytes, CachedData.MAX_SIZE);
+        }
+    };
+
+    private final MemcachedClient client;
+    private final ByteArrayOutputStream commands = new ByteArrayOutputStream();
+
+    public Transaction(MemcachedClient client) {
+        this.client = client;
+    }
+
+    public Transaction set(String key, byte[] value, long exptime, long flags) {
+        return command("set", key, flags, exptime, value.length).line(value);
+    }
+
+    public Transaction add(String key, byte[] value, long exptime, long flags) {
+        return command("add", key, flags, exptime, value.length).line(value);
+    }
+
+    public Transaction replace(String key, byte[] value, long exptime, long flags) {
+        return command("replace", key, flags, exptime, value.length).line(value);
+    }
+
+    public Transaction cas(String key, byte[] value, long casId, long exptime, long flags) {
+        return command("cas", key, flags, exptime, value.length, casId).line(value);
+    }
+
+    public Transaction append(String key, byte[] value) {
+        return command("append", key, 0, 0, value.length).line(value);
+    }
+
+    public Transaction prepend(String key, byte[] value) {
+        return command("prepend", key, 0, 0, value.length).line(value);
+    }
+
+    public Transaction incr(String key, long amount) {
+        return command("incr", key, amount);
+    }
+
+    public Transaction decr(String key, long amount) {
+        return command("decr", key, amount);
+    }
+
+    public Transaction touch(String key, long exptime) {
+        return command("touch", key, exptime);
+    }
+
+    public Transaction delete(String key) {
+        return command("delete", key);
+    }
+
+    public Transaction check(String key, long casId) {
+        return command("check", key, casId);
+    }
+
+    public Transaction once(String name, long exptime) {
+        return command("once", name, exptime);
+    }
+
+    /** Returns true for STORED and false for NOT_STORED. After an exception, the transaction may take effect or not. */
+    public boolean commit() throws InterruptedException, ExecutionException {
+        OperationFuture<Boolean> answer = client.append("ringleader:transaction", commands.toByteArray(), UNCHANGED);
+        boolean isStored = answer.get();
+        if (!isStored && answer.getStatus().getStatusCode() != StatusCode.ERR_NOT_STORED) {
+            throw new ExecutionException(answer.getStatus().getMessage(), null);
+        }
+        return isStored;
+    }
+
+    private Transaction command(String verb, String key, long... numbers) {
+        if (!key.matches("[^\\x00-\\x20\\x7f]+") || key.getBytes(UTF_8).length > 250) {
+            throw new IllegalArgumentException("A key needs 1 to 250 bytes, without spaces or control characters.");
+        }
+        StringBuilder text = new StringBuilder(verb).append(' ').append(key);
+        for (long number : numbers) {
+            if (number < 0) {
+                throw new IllegalArgumentException("A number must not be negative.");
+            }
+            text.append(' ').append(number);
+        }
+        return line(text.toString().getBytes(UTF_8));
+    }
+
+    private Transaction line(byte[] bytes) {
+        commands.writeBytes(bytes);
+        commands.writeBytes(LINE_END);
+        return this;
+    }
+}

@@ -1,0 +1,286 @@
+package io.ringleader.it;
+
+import static io.ringleader.it.TransactionFiles.JAVA;
+import static io.ringleader.it.TransactionFiles.PHP;
+import static io.ringleader.it.TransactionFiles.PYTHON;
+import static io.ringleader.it.TransactionFiles.RUBY;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.lab.common.SocketClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The files in docs/transaction are safe with any input.
+ *
+ * <p>For each language, a driver in src/test/resources/transaction reads lines such as
+ * {@code binary;incr text:61 number:1;delete text:62}. A line has the settings of the client, and the methods to call
+ * with their arguments. Texts and bytes are in hexadecimal, and {@code id:61} is the cas id that the library reads for
+ * this key. The driver commits, and answers "true", "false", "refused" if the file has rejected its input, or "failed".
+ */
+@Timeout(60)
+class TransactionFilesIT {
+    @RegisterExtension
+    static final Processes PROCESSES = Processes.untilEndOfClass();
+
+    private static final Map<TransactionFiles, Process> DRIVERS = new EnumMap<>(TransactionFiles.class);
+
+    private static ProcessNode node;
+    private static SocketClient plain;
+
+    private record CasId(String key) {}
+
+    private record Client(TransactionFiles language, String settings) {
+        String commit(String... calls) throws IOException {
+            Process driver = driver(language);
+            driver.outputWriter(UTF_8).write(settings + ";" + String.join(";", calls) + "\n");
+            driver.outputWriter(UTF_8).flush();
+            return driver.inputReader(UTF_8).readLine();
+        }
+    }
+
+    static Stream<Client> clients() {
+        return Stream.of(
+                new Client(PYTHON, "text"),
+                new Client(PYTHON, "hash"),
+                new Client(PYTHON, "retrying"),
+                new Client(PHP, "text"),
+                new Client(PHP, "binary"),
+                new Client(RUBY, "default"),
+                new Client(JAVA, "text"),
+                new Client(JAVA, "binary"));
+    }
+
+    @BeforeAll
+    static void start() throws IOException {
+        node = ProcessCluster.startedAlone(PROCESSES).node(1);
+        plain = node.connect();
+    }
+
+    @BeforeEach
+    void empty() throws IOException {
+        assertThat(plain.command("flush_all")).isEqualTo("OK");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        DRIVERS.values().forEach(Process::destroyForcibly);
+        DRIVERS.clear();
+        plain.close();
+    }
+
+    private static Process driver(TransactionFiles language) throws IOException {
+        if (!DRIVERS.containsKey(language)) {
+            String name = language == JAVA ? "Driver.java" : "driver." + language.extension;
+            List<String> command =
+                    language.command(Path.of("src/test/resources/transaction", name), PROCESSES.directory());
+            command.add(Integer.toString(node.clientPort));
+            Path log = Processes.JAR.resolveSibling("transaction-driver-" + language.extension + ".log");
+            DRIVERS.put(
+                    language,
+                    new ProcessBuilder(command).redirectError(log.toFile()).start());
+        }
+        return DRIVERS.get(language);
+    }
+
+    private static String call(String method, Object... arguments) {
+        List<String> words = new ArrayList<>(List.of(method));
+        for (Object argument : arguments) {
+            if (argument instanceof String text) {
+                words.add("text:" + HexFormat.of().formatHex(text.getBytes(UTF_8)));
+            } else if (argument instanceof byte[] bytes) {
+                words.add("bytes:" + HexFormat.of().formatHex(bytes));
+            } else if (argument instanceof CasId id) {
+                words.add("id:" + HexFormat.of().formatHex(id.key().getBytes(UTF_8)));
+            } else {
+                words.add("number:" + argument);
+            }
+        }
+        return String.join(" ", words);
+    }
+
+    /** Returns the text as SocketClient sends and receives it: with one character for each byte. */
+    private static String raw(String text) {
+        return new String(text.getBytes(UTF_8), ISO_8859_1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aHostileKeyIsRefusedByEveryCommand(Client client) throws IOException {
+        plain.set("other", "kept");
+        List<String> keys = List.of(
+                "a 3600\r\ndelete other\r\nonce b",
+                "a\ndelete other",
+                "other\n",
+                "other\r",
+                "other noreply",
+                "a\tb",
+                "other\0",
+                "a\u007f",
+                "",
+                "k".repeat(251),
+                "ë".repeat(126));
+        for (String key : keys) {
+            for (String call : List.of(
+                    call("set", key, "v", 0, 0),
+                    call("add", key, "v", 0, 0),
+                    call("replace", key, "v", 0, 0),
+                    call("cas", key, "v", 1, 0, 0),
+                    call("append", key, "v"),
+                    call("prepend", key, "v"),
+                    call("incr", key, 1),
+                    call("decr", key, 1),
+                    call("touch", key, 1),
+                    call("delete", key),
+                    call("check", key, 0),
+                    call("once", key, 60))) {
+                assertThat(client.commit(call)).as(call).startsWith("refused");
+            }
+        }
+        assertThat(plain.get("other")).contains("kept");
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aHostileNumberIsRefused(Client client) throws IOException {
+        plain.set("other", "5");
+        for (Object number : List.of(-1, "1\r\ndelete other")) {
+            assertThat(client.commit(call("decr", "a", number))).startsWith("refused");
+            assertThat(client.commit(call("once", "a", number))).startsWith("refused");
+            assertThat(client.commit(call("set", "a", "v", 0, number))).startsWith("refused");
+        }
+        assertThat(plain.get("other")).contains("5");
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void unusualKeysAndValuesArriveUnchanged(Client client) throws IOException {
+        byte[] binary = new byte[1_000];
+        new Random(1).nextBytes(binary);
+        String longest = "ë".repeat(125);
+        String commands = "x\r\ndelete Zoë\r\n";
+        String compressible = "z".repeat(100_000);
+
+        assertThat(client.commit(
+                        call("set", "Zoë", "Zoë", 0, 0),
+                        call("set", longest, binary, 0, 0),
+                        call("set", "%s$a#{b}", commands, 0, 0),
+                        call("set", "large", compressible, 0, 0),
+                        call("set", "empty", "", 0, 0),
+                        call("set", "return", "\r", 0, 0)))
+                .isEqualTo("true");
+
+        assertThat(plain.get(raw("Zoë"))).contains(raw("Zoë"));
+        assertThat(plain.get(raw(longest))).contains(new String(binary, ISO_8859_1));
+        assertThat(plain.get("%s$a#{b}")).contains(raw(commands));
+        assertThat(plain.get("large")).contains(compressible);
+        assertThat(plain.get("empty")).contains("");
+        assertThat(plain.get("return")).contains("\r");
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aStoredItemHasItsExpiryAndFlags(Client client) throws IOException {
+        plain.set("replaced", "old");
+        plain.set("swapped", "old");
+
+        assertThat(client.commit(
+                        call("set", "set", "v", 1_000, 7),
+                        call("add", "added", "v", 1_000, 7),
+                        call("replace", "replaced", "v", 1_000, 7),
+                        call("cas", "swapped", "v", new CasId("swapped"), 1_000, 7)))
+                .isEqualTo("true");
+
+        for (String key : List.of("set", "added", "replaced", "swapped")) {
+            assertThat(plain.command("mg " + key + " s f t")).matches("HD s1 f7 t(9..|100.)");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aFailedConditionGivesFalse(Client client) throws IOException {
+        plain.set("a", "1");
+        plain.set("b", "1");
+
+        for (String condition : List.of(
+                call("add", "a", "v", 0, 0),
+                call("replace", "missing", "v", 0, 0),
+                call("cas", "a", "v", new CasId("b"), 0, 0),
+                call("check", "a", 0))) {
+            assertThat(client.commit(condition, call("delete", "b"))).isEqualTo("false");
+        }
+        assertThat(client.commit(call("check", "a", new CasId("a")), call("delete", "b")))
+                .isEqualTo("true");
+        assertThat(plain.getAll("a", "b")).isEqualTo(Map.of("a", "1"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void anErrorOfTheNodeIsAnException(Client client) throws IOException {
+        assertThat(client.commit(call("delete", "twice"), call("delete", "twice")))
+                .startsWith("failed");
+        assertThat(client.commit(call("set", "large", new byte[1_100_000], 0, 0)))
+                .startsWith("failed");
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aRepeatedTransferMovesTheMoneyOnce(Client client) throws IOException {
+        plain.set("a", "100");
+        plain.set("b", "100");
+        String take = call("decr", "a", 60);
+        String give = call("incr", "b", 60);
+
+        assertThat(client.commit(call("once", "first", 60), take, give)).isEqualTo("true");
+        assertThat(client.commit(call("once", "first", 60), take, give)).isEqualTo("true");
+        assertThat(client.commit(call("once", "second", 60), take, give)).isEqualTo("false");
+        assertThat(plain.getAll("a", "b")).isEqualTo(Map.of("a", "40", "b", "160"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void appendPrependAndTouchChangeTheirItems(Client client) throws IOException {
+        for (String key : List.of("a", "b", "c")) {
+            plain.set(key, "-");
+        }
+
+        assertThat(client.commit(call("append", "a", "ë"), call("prepend", "b", "\r\n"), call("touch", "c", 1_000)))
+                .isEqualTo("true");
+
+        assertThat(plain.getAll("a", "b")).isEqualTo(Map.of("a", raw("-ë"), "b", "\r\n-"));
+        assertThat(plain.command("mg c t")).matches("HD t(9..|100.)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PYTHON, prefix",
+        "PYTHON, ignore_exc",
+        "PYTHON, retry_timeout",
+        "PHP, prefix",
+        "PHP, noreply",
+        "PHP, buffer",
+        "RUBY, prefix",
+        "RUBY, quiet"
+    })
+    void aClientThatWouldHideTheAnswerIsRefused(TransactionFiles language, String settings) throws IOException {
+        assertThat(new Client(language, settings).commit(call("set", "a", "v", 0, 0)))
+                .startsWith("refused");
+    }
+}

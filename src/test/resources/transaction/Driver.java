@@ -1,0 +1,76 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.InetSocketAddress;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Scanner;
+import java.util.concurrent.ExecutionException;
+import net.spy.memcached.ConnectionFactoryBuilder;
+import net.spy.memcached.ConnectionFactoryBuilder.Protocol;
+import net.spy.memcached.MemcachedClient;
+
+/** Commits a transaction for each line of the input. TransactionFilesIT explains the lines. */
+public final class Driver {
+    public static void main(String[] arguments) throws Exception {
+        PrintStream answers = System.out;
+        System.setOut(System.err); // the library logs there
+        int port = Integer.parseInt(arguments[0]);
+        Map<String, MemcachedClient> clients =
+                Map.of("text", connect(Protocol.TEXT, port), "binary", connect(Protocol.BINARY, port));
+        for (Scanner lines = new Scanner(System.in, UTF_8); lines.hasNextLine(); ) {
+            String[] commands = lines.nextLine().split(";");
+            MemcachedClient client = clients.get(commands[0]);
+            try {
+                Transaction transaction = new Transaction(client);
+                for (int i = 1; i < commands.length; i++) {
+                    call(client, transaction, commands[i].split(" "));
+                }
+                answers.println(transaction.commit());
+            } catch (InvocationTargetException | IllegalArgumentException e) {
+                answers.println("refused");
+            } catch (ExecutionException e) {
+                answers.println("failed " + e.getMessage());
+            }
+        }
+    }
+
+    private static MemcachedClient connect(Protocol protocol, int port) throws IOException {
+        return new MemcachedClient(
+                new ConnectionFactoryBuilder()
+                        .setProtocol(protocol)
+                        .setOpTimeout(30_000)
+                        .setDaemon(true)
+                        .build(),
+                List.of(new InetSocketAddress("127.0.0.1", port)));
+    }
+
+    private static void call(MemcachedClient client, Transaction transaction, String[] words) throws Exception {
+        Method method = Arrays.stream(Transaction.class.getMethods())
+                .filter(each -> each.getName().equals(words[0]))
+                .findFirst()
+                .orElseThrow();
+        Object[] values = new Object[words.length - 1];
+        for (int i = 0; i < values.length; i++) {
+            String[] word = words[i + 1].split(":", 2);
+            values[i] = switch (word[0]) {
+                case "number" -> Long.parseLong(word[1]);
+                case "id" -> client.gets(text(word[1])).getCas();
+                default ->
+                    method.getParameterTypes()[i] == byte[].class
+                            ? HexFormat.of().parseHex(word[1])
+                            : text(word[1]);
+            };
+        }
+        method.invoke(transaction, values);
+    }
+
+    private static String text(String hex) {
+        return new String(HexFormat.of().parseHex(hex), UTF_8);
+    }
+}
