@@ -205,7 +205,7 @@ def share_with_sid(scripts: Path) -> None:
 
 def prepare(scripts: Path, port: int) -> None:
     """Copies the scripts and compiles them."""
-    copy([*SOURCE.iterdir(), ROOT / "deploy/haproxy.cfg"], scripts, port)
+    copy([*SOURCE.iterdir(), ROOT / "deploy/haproxy.cfg", ROOT / "docs/transaction/ringleader.rb"], scripts, port)
     haproxy = scripts / "haproxy.cfg"
     haproxy.write_text(haproxy.read_text().replace(" 1h", f" {IDLE_SECONDS}s"))
     for client in CLIENTS:

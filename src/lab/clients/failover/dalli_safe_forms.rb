@@ -1,6 +1,7 @@
 # The lock and the counter of docs/locks.md, with a client that sends a command again after each broken connection.
 require 'dalli'
 require 'securerandom'
+require_relative 'ringleader'
 require_relative 'trial'
 
 # page: begin
@@ -8,15 +9,12 @@ def lock(client, key, seconds, token)
   client.add(key, token, seconds, raw: true) || client.get(key, raw: true) == token
 end
 
-def increment(client, key, name)
-  100.times do
-    value, id = client.get_cas(key) # gets
-    id = [id].pack('Q').unpack1('Q>') if Dalli::VERSION.to_i < 5 # its binary protocol swaps the bytes; omit this with protocol: :meta
-    count = (value.to_i + 1).to_s
-    write = value ? "cas #{key} 0 0 #{count.size} #{id}" : "add #{key} 0 0 #{count.size}"
-    return true if client.append('ringleader:transaction', "once #{name} 600\r\n#{write}\r\n#{count}\r\n")
-  end
-  raise "#{key} has changed during each attempt"
+def increment(client, key, name, seconds)
+  transaction = Ringleader::Transaction.new(client).once(name, 600).incr(key, 1)
+  return true if transaction.commit
+
+  client.add(key, '0', seconds, raw: true) # a new counter, which expires after this time
+  transaction.commit or raise "#{key} has expired at once, or #{name} is the key of another item"
 end
 # page: end
 
@@ -30,6 +28,6 @@ client = if ARGV[0] == 'defaults'
 serve(
   set: ->(key, value) { client.set(key, value, nil, raw: true) },
   add: ->(key, token) { lock(client, key, 3600, token) },
-  incr: ->(key) { increment(client, key, SecureRandom.uuid) },
+  incr: ->(key) { increment(client, key, SecureRandom.uuid, 3600) },
   get: ->(key) { client.get(key, raw: true) }
 )

@@ -1,26 +1,25 @@
 package io.ringleader.it;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.ringleader.it.TransactionFiles.JAVA;
+import static io.ringleader.it.TransactionFiles.PYTHON;
+import static io.ringleader.it.TransactionFiles.RUBY;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.tools.ToolProvider;
-import net.spy.memcached.ConnectionFactoryBuilder.Protocol;
-import net.spy.memcached.MemcachedClient;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The example programs in docs/transactions.md and docs/locks.md work with their libraries. */
 @Timeout(60)
@@ -29,84 +28,122 @@ class TransactionExamplesIT {
     static final Processes PROCESSES = Processes.untilEndOfClass();
 
     private static ProcessCluster cluster;
-
-    @TempDir
-    Path directory;
+    private static SocketClient plain;
 
     @BeforeAll
     static void start() throws IOException {
         cluster = ProcessCluster.started(PROCESSES, Map.of());
+        plain = cluster.node(1).connect();
     }
 
-    /** Returns the first block of code after an empty line. A block of settings follows a comment instead. */
-    private static String example(String file, String language) throws IOException {
-        String page = Files.readString(Path.of("docs", file));
-        Matcher example = Pattern.compile("\n\n```" + language + "\n(.*?)```", Pattern.DOTALL)
-                .matcher(page);
-        assertThat(example.find()).as("an example in %s", language).isTrue();
-        return example.group(1).replace("11211", Integer.toString(cluster.node(2).clientPort));
+    @AfterAll
+    static void stop() throws IOException {
+        plain.close();
+    }
+
+    /** Returns the first block of code in this language that uses a transaction. */
+    private static String example(String file, TransactionFiles language) throws IOException {
+        String name = language.name().toLowerCase(Locale.ROOT);
+        Matcher example = Pattern.compile("```" + name + "\n([^`]*Transaction[^`]*)```")
+                .matcher(Files.readString(Path.of("docs", file)));
+        assertThat(example.find()).as("an example in %s", name).isTrue();
+        return example.group(1);
+    }
+
+    /** Returns the Python example without the lines after its last function. */
+    private static String functions(String file) throws IOException {
+        String example = example(file, PYTHON);
+        return example.substring(0, example.lastIndexOf("\n\n") + 2);
+    }
+
+    private static Processes.Ended run(TransactionFiles language, String code) throws IOException {
+        String program = switch (language) {
+            case PYTHON, RUBY -> code;
+            case PHP -> "<?php\n" + code;
+            case JAVA -> """
+                import net.spy.memcached.*;
+                public class Example {
+                    public static void main(String[] arguments) throws Exception {
+                        MemcachedClient client = new MemcachedClient(
+                                new ConnectionFactoryBuilder().setDaemon(true).setOpTimeout(30_000).build(),
+                                AddrUtil.getAddresses("127.0.0.1:11211"));
+                        %s
+                    }
+                }
+                """.formatted(code);
+        };
+        Path directory = PROCESSES.directory();
+        Path file = directory.resolve(language == JAVA ? "Example.java" : "example." + language.extension);
+        Files.writeString(file, program.replace("11211", Integer.toString(cluster.node(2).clientPort)));
+        return PROCESSES.run(language.command(file, directory));
+    }
+
+    private static Processes.Ended runWithSafeForms(String code) throws IOException {
+        return run(
+                RUBY,
+                "require 'ringleader'\nclient = Dalli::Client.new('127.0.0.1:11211', socket_timeout: 30)\n"
+                        + example("locks.md", RUBY) + code);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theTransferMovesTheMoney(TransactionFiles language) throws IOException {
+        run(language, example("transactions.md", language)).with(0);
     }
 
     @Test
-    void java() throws Exception {
-        Path source = directory.resolve("Example.java");
-        Files.writeString(
-                source,
-                "import net.spy.memcached.*;\npublic class Example {\npublic static void run(MemcachedClient client) throws"
-                        + " Exception {\n" + example("transactions.md", "java") + "}\n}\n");
-        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        int result = ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, "-proc:none", "-cp", classPath, source.toString());
-        assertThat(result).isZero();
-        MemcachedClient client = SpyClients.connect(cluster.node(1), Protocol.TEXT);
-        try (URLClassLoader loader =
-                new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
-            loader.loadClass("Example").getMethod("run", MemcachedClient.class).invoke(null, client);
-        } finally {
-            client.shutdown();
-        }
+    void aLineBreakInTheNameOfATransferDeletesNothing() throws IOException {
+        plain.set("other", "kept");
+        plain.set("source", "5");
+        plain.set("target", "5");
+        String call = "transfer('7 3600\\r\\ndelete other\\r\\nset rest 0 0 5\\r\\n', 'source', 'target', 1)";
+
+        assertThat(run(PYTHON, functions("transactions.md") + call).with(1)).contains("ValueError");
+        assertThat(plain.get("other")).contains("kept");
     }
 
     @Test
-    void python() throws Exception {
-        assertThat(runPython("transactions.md")).isZero();
+    void onlyTheHolderOfALockCanWriteRenewAndRelease() throws IOException {
+        run(PYTHON, example("locks.md", PYTHON)).with(0);
+
+        assertThat(plain.getAll("report", "lock:report")).isEqualTo(Map.of("report", "new"));
     }
 
     @Test
-    void fencingRefusesTheWriteOfAPausedHolder() throws Exception {
-        assertThat(runPython("locks.md")).isZero();
-    }
+    void aRenewedLockLivesLongerAndKeepsItsToken() throws IOException {
+        String calls = "fence = acquire('lock:renewed', 60)\nassert renew('lock:renewed', fence, 1000)\nprint(fence)";
 
-    private int runPython(String file) throws Exception {
-        // Debian installs the library only for its own Python, which may not be the first on the PATH.
-        String python = run("python3", "-c", "import pymemcache") == 0 ? "python3" : "/usr/bin/python3";
-        assumeTrue(run(python, "-c", "import pymemcache") == 0, "pymemcache is not installed");
-        Path script = Files.writeString(directory.resolve("example.py"), example(file, "python"));
-        return run(python, script.toString());
+        String fence = run(PYTHON, functions("locks.md") + calls).with(0).strip();
+
+        assertThat(plain.command("mg lock:renewed c t")).matches("HD c" + fence + " t(9..|100.)");
     }
 
     @Test
-    void php() throws Exception {
-        assumeTrue(run("php", "-r", "exit(class_exists('Memcached') ? 0 : 1);") == 0, "php-memcached is not installed");
-        Path script =
-                Files.writeString(directory.resolve("example.php"), "<?php\n" + example("transactions.md", "php"));
-        assertThat(run("php", "-d", "zend.assertions=1", "-d", "assert.exception=1", script.toString()))
-                .isZero();
+    void aClientThatWaitsForALockOnlyReadsAndGivesUp() throws IOException {
+        plain.set("lock:held", "rival");
+        String calls = "time.sleep = lambda seconds: None\nclient.add = None\nacquire('lock:held', 60)";
+
+        assertThat(run(PYTHON, functions("locks.md") + calls).with(1)).contains("TimeoutError: lock:held");
     }
 
-    private static int run(String... command) throws InterruptedException {
-        try {
-            Process process = new ProcessBuilder(List.of(command))
-                    .redirectErrorStream(true)
-                    .start();
-            String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-            int code = process.waitFor();
-            if (code != 0) {
-                System.out.println(said);
-            }
-            return code;
-        } catch (IOException e) {
-            return -1; // the program is not installed
-        }
+    @Test
+    void theSafeCounterCountsEachNameOnceAndKeepsItsExpiry() throws IOException {
+        runWithSafeForms("""
+                increment(client, 'visits', 'visit:1', 1000)
+                increment(client, 'visits', 'visit:1', 1000)
+                increment(client, 'visits', 'visit:2', 5000)
+                """).with(0);
+
+        assertThat(plain.get("visits")).contains("2");
+        assertThat(plain.command("mg visits t")).matches("HD t(9..|100.)");
+    }
+
+    @Test
+    void theSafeCounterFailsIfItsNameIsAnOrdinaryKey() throws IOException {
+        plain.set("ordinary", "item");
+
+        assertThat(runWithSafeForms("increment(client, 'count', 'ordinary', 60)")
+                        .with(1))
+                .contains("ordinary is the key of another item");
     }
 }
