@@ -7,6 +7,7 @@ import io.ringleader.lab.common.SocketClient;
 import io.ringleader.lab.faults.jepsen.ClientLoad;
 import io.ringleader.net.peer.ClusterVersion;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -140,6 +147,52 @@ class UpgradeIT {
 
         load.stop();
         assertThat(load.wrongAnswers(Duration.ofSeconds(20))).isEmpty();
+    }
+
+    /** The queue of each key is never empty, and the transactions of the old proxy cannot wait in it. */
+    @Test
+    @Timeout(200)
+    void anOldProxyCommitsBesideRivalsThatWaitInQueues() throws Exception {
+        Path before = EarlierRelease.of("0.10.0").jar();
+        cluster = new ProcessCluster(
+                processes, Map.of("cluster.allow_proxies", true, "timeouts.command_timeout_millis", 15_000));
+        ProcessProxy proxy = new ProcessProxy(processes, before, cluster.clientAddresses());
+        cluster.start();
+        cluster.node(1).awaitLog("All nodes run");
+        proxy.awaitReady();
+        String sets = cluster.keyOfEachPartition("hot").values().stream()
+                .limit(2)
+                .map(key -> "set " + key + " 0 0 1\r\nx\r\n")
+                .collect(Collectors.joining());
+        String request = "append ringleader:transaction 0 0 " + sets.length() + "\r\n" + sets;
+        AtomicBoolean isOver = new AtomicBoolean();
+        CountDownLatch commits = new CountDownLatch(ANSWERS);
+        ExecutorService rivals = Executors.newCachedThreadPool();
+        for (int i = 0; i < 8; i++) {
+            rivals.execute(() -> repeatUntil(isOver, request, commits));
+        }
+        try (SocketClient client = new SocketClient(proxy.address(), PATIENCE)) {
+            commits.await();
+            for (int i = 0; i < 5; i++) {
+                assertThat(client.command(request)).isEqualTo("STORED");
+            }
+        } finally {
+            isOver.set(true);
+            rivals.shutdown();
+        }
+        assertThat(rivals.awaitTermination(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    }
+
+    private void repeatUntil(AtomicBoolean isOver, String request, CountDownLatch commits) {
+        try (SocketClient client = new SocketClient(cluster.clientAddresses().get(0), PATIENCE)) {
+            while (!isOver.get()) {
+                if (client.command(request).equals("STORED")) {
+                    commits.countDown();
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** In the second half, the three nodes run three releases. */
