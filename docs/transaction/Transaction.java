@@ -14,6 +14,7 @@ import net.spy.memcached.transcoders.SerializingTranscoder;
  * Collects commands, and sends them in one request. An invalid key or number throws, and adds no command.
  *
  * <p>A command that stores a value also replaces the expiry and the flags of the item. An exptime of 0 means forever.
+ * Above 30 days, an exptime is a Unix time, except for once.
  * With the flags 0, spymemcached reads a value as a string in UTF-8.
  */
 public final class Transaction {

@@ -12,6 +12,7 @@ use RuntimeException;
  * Collects commands, and sends them in one request. An invalid key or number throws, and adds no command.
  *
  * A command that stores a value also replaces the expiry and the flags of the item. An exptime of 0 means forever.
+ * Above 30 days, an exptime is a Unix time, except for once.
  */
 final class Transaction
 {

@@ -4,11 +4,14 @@ from __future__ import annotations
 import re
 from typing import Any
 
+_KEY = "ringleader:transaction"
+
 
 class Transaction:
     """Collects commands, and sends them in one request. An invalid key or number raises a ValueError, and adds no command.
 
     A command that stores a value also replaces the expiry and the flags of the item. An exptime of 0 means forever.
+    Above 30 days, an exptime is a Unix time, except for once.
     """
 
     def __init__(self, client: Any) -> None:
@@ -59,7 +62,11 @@ class Transaction:
         # With these settings, a HashClient returns False for an error.
         if "hasher" in settings and (settings["ignore_exc"] or (settings["retry_attempts"] and settings["retry_timeout"])):
             raise ValueError("A transaction needs a HashClient with retry_timeout=0, and without ignore_exc.")
-        return bool(self._client.append("ringleader:transaction", b"".join(self._commands), noreply=False))
+        stored = bool(self._client.append(_KEY, b"".join(self._commands), noreply=False))
+        if not stored and "hasher" in settings:  # directly after a failure, a HashClient may return False without sending
+            if settings["clients"][settings["hasher"].get_node(_KEY)].server in settings["_failed_clients"]:
+                raise ConnectionError("The HashClient has not sent the transaction, because its server has just failed.")
+        return stored
 
     def _store(self, verb: bytes, key: str | bytes, value: str | bytes, exptime: int, flags: int, *cas_id: int) -> Transaction:
         data = _to_bytes(value)

@@ -7,6 +7,7 @@ module Ringleader
   # Collects commands, and sends them in one request. An invalid key or number raises an error, and adds no command.
   #
   # A command that stores a value also replaces the expiry and the flags of the item. An exptime of 0 means forever.
+  # Above 30 days, an exptime is a Unix time, except for once.
   # Values are strings, as with "raw: true". Give each cas id as get_cas has returned it.
   class Transaction
     def initialize(client)

@@ -102,6 +102,22 @@ class TransactionExamplesIT {
         assertThat(plain.get("other")).contains("kept");
     }
 
+    /** The clock has not moved since the server has failed. */
+    @Test
+    void aTransactionThatAHashClientDoesNotSendIsAnException() throws IOException {
+        String code = """
+                import time
+                from pymemcache.client.hash import HashClient
+                from ringleader import Transaction
+                time.time = lambda: 1
+                client = HashClient([("127.0.0.1", 11211)], retry_timeout=0)
+                client._mark_failed_server(next(iter(client.clients.values())).server)
+                Transaction(client).delete("k").commit()
+                """;
+
+        assertThat(run(PYTHON, code).with(1)).contains("has not sent the transaction");
+    }
+
     @Test
     void onlyTheHolderOfALockCanWriteRenewAndRelease() throws IOException {
         run(PYTHON, example("locks.md", PYTHON)).with(0);

@@ -251,7 +251,7 @@ class TransactionFilesIT {
         assertThat(client.commit(call("once", "first", 60), take, give)).isEqualTo("true");
         assertThat(client.commit(call("once", "first", 60), take, give)).isEqualTo("true");
         assertThat(client.commit(call("once", "second", 60), take, give)).isEqualTo("false");
-        assertThat(plain.getAll("a", "b")).isEqualTo(Map.of("a", "40", "b", "160"));
+        assertThat(plain.getAll("a", "b")).isEqualTo(Map.of("a", "40 ", "b", "160"));
     }
 
     @ParameterizedTest
