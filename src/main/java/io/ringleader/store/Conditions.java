@@ -45,8 +45,12 @@ final class Conditions {
         resolved = null;
     }
 
-    /** Returns the vote on these parts. It is {@link Vote#WAITING} if a key is taken, and no other key refuses the transaction. */
-    byte vote(byte[] buffer, int from, int end, Obstacles obstacles) {
+    /**
+     * Returns the vote on these parts. It is {@link Vote#WAITING} if a key is taken, and no other key refuses the transaction.
+     *
+     * @param isAlone whether this is the only participant, which commits at once and keeps no parts
+     */
+    byte vote(byte[] buffer, int from, int end, boolean isAlone, Obstacles obstacles) {
         decisivePart = NO_PART;
         resolved = null;
         byte vote = voteOnName(buffer, from, end, obstacles);
@@ -69,6 +73,9 @@ final class Conditions {
                 decisivePart = part;
                 return Vote.NO;
             } else if (parts.has(Part.UPDATE)) {
+                if (resultBytes + item.valueLength() > Updates.resultsMaxBytes(itemMaxBytes)) {
+                    return refuseAsTooLarge(); // at once, because each further value could take long to parse
+                }
                 byte onUpdate = updates.vote(parts, item);
                 if (onUpdate != Vote.YES) {
                     decisivePart = part;
@@ -85,8 +92,7 @@ final class Conditions {
             return vote;
         }
         if (tooLarge || resultBytes > Updates.resultsMaxBytes(itemMaxBytes)) {
-            counters.count(Counter.TOO_LARGE);
-            return Vote.TOO_LARGE;
+            return refuseAsTooLarge();
         }
         if (!hasUpdates) {
             return voteOnRoom(growth(buffer, from, end, false));
@@ -94,7 +100,12 @@ final class Conditions {
         resolved = withResults(buffer, from, end);
         // No budget of a gateway has counted these copies. Suppose a tiny request touches a large item in each
         // partition.
-        return voteOnRoom(growth(resolved, 0, resolved.length, resultBytes > prepared.limitBytes()));
+        return voteOnRoom(growth(resolved, 0, resolved.length, !isAlone && resultBytes > prepared.limitBytes()));
+    }
+
+    private byte refuseAsTooLarge() {
+        counters.count(Counter.TOO_LARGE);
+        return Vote.TOO_LARGE;
     }
 
     private byte[] withResults(byte[] buffer, int from, int end) {

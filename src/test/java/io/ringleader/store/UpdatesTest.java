@@ -98,6 +98,20 @@ class UpdatesTest {
         Part[] touches = touchLargeItems(1);
         here.partitionMaxBytes(here.store.usedBytes() + 100);
         assertThat(here.queue(1, touches)).isEqualTo("OUT_OF_MEMORY");
+        assertThat(here.queueAlone(2, touches)).as("keeps no copy").isEqualTo("YES");
+    }
+
+    @Test
+    void noValueBeyondTheLimitIsParsed() {
+        Part[] touches = touchLargeItems(3);
+        assertThat(here.queue(1, touches[0], touches[1], incr("k2", 1))).isEqualTo("TOO_LARGE");
+    }
+
+    @Test
+    void aTouchCountsAsAnAccess() {
+        here.plain(Command.set("k", "v"));
+        here.queueAlone(1, part("k").touch(60));
+        assertThat(here.wasRead("k")).isTrue();
     }
 
     @Test

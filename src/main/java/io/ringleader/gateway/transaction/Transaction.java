@@ -131,9 +131,19 @@ final class Transaction extends CommitRequest {
     /** Begins no attempt if the time is nearly up, for example because of a SIGSTOP. */
     @Override
     void beginAttempt(int[] slow) {
-        if (!isNearlyLate()) {
+        if (isNearlyLate()) {
+            return;
+        }
+        if (needsNewerNodes()) {
+            attemptWithin(
+                    Clock.NANOS_PER_MILLI << DOUBLINGS_MAX, slow); // new nodes need a moment to agree on their version
+        } else {
             super.beginAttempt(slow);
         }
+    }
+
+    private boolean needsNewerNodes() {
+        return plan.hasNewParts() && !coordinator.mayUseQueues();
     }
 
     /**
@@ -154,6 +164,9 @@ final class Transaction extends CommitRequest {
 
     @Override
     String whyBusy() {
+        if (needsNewerNodes()) {
+            return "this transaction works only after all nodes have started with release 1.0.0 or later";
+        }
         return wasPaused
                 ? "busy, its keys were free, so probably gets of several keys, flush_all or backups have paused transactions"
                 : super.whyBusy();

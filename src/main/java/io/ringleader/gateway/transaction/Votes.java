@@ -122,6 +122,9 @@ final class Votes {
                 return Vote.GONE; // nothing is known about the name
             }
             byte onName = ballot.vote(nameParticipant);
+            if (onName == Vote.COMMITTED) {
+                return Vote.DONE; // other nodes have committed this attempt, and a participant has already forgotten it
+            }
             if (onName != Vote.YES && onName != Vote.PINNED) {
                 return onName;
             }

@@ -267,9 +267,31 @@ class WaitingTransactionTest {
     void noUpdateIsSentBeforeAllNodesKnowIt() {
         side.coordinator.useQueues(() -> false);
         client.says(Bank.transaction("incr k 1") + "\r\n");
+        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS + 20);
         assertThat(side.asked).isEmpty();
         assertThat(client.heard())
-                .isEqualTo("SERVER_ERROR not applied: this transaction needs release 1.0.0 or later on all nodes\r\n");
+                .startsWith("SERVER_ERROR not applied")
+                .contains("all nodes have started with release 1.0.0");
+    }
+
+    @Test
+    void anUpdateWaitsUntilNewNodesHaveAgreedOnTheirVersion() {
+        side.coordinator.useQueues(() -> false);
+        client.says(Bank.transaction("incr k 1") + "\r\n");
+        side.world.runMillis(600);
+        side.coordinator.useQueues(() -> true);
+        side.world.runMillis(100);
+        answer(take(Op.PREPARE), Vote.YES);
+        assertThat(client.heard()).isEqualTo("STORED\r\n");
+    }
+
+    @Test
+    void aCommitByOtherNodesCountsEvenIfAParticipantHasForgottenIt() {
+        send("once " + side.key(1, 0) + " 0", "delete " + side.key(0, 0));
+        answer(prepares, Vote.YES, Vote.WAITING);
+        notice(0, Vote.WOUNDED);
+        answer(take(Op.WITHDRAW), Vote.NOTHING, Vote.COMMITTED);
+        assertThat(client.heard()).isEqualTo("STORED\r\n");
     }
 
     @Test
