@@ -7,11 +7,11 @@ package io.ringleader.lab.linearizability;
  * <p>Ringleader's store does not use this class, but has its own code for the same numbers. With shared code, both
  * would make the same mistakes.
  */
-final class Numbers {
+public final class Numbers {
     private Numbers() {}
 
     /** Returns the unsigned number in the text, or null if memcached would refuse the text. */
-    static Long parse(String text) {
+    public static Long parse(String text) {
         int at = 0;
         while (at < text.length() && isSpace(text.charAt(at))) {
             at++;
@@ -45,7 +45,7 @@ final class Numbers {
     }
 
     /** Returns the digits of the number. If there are fewer than {@code minLength} digits, spaces follow them. */
-    static String padded(long number, int minLength) {
+    public static String padded(long number, int minLength) {
         String digits = Long.toUnsignedString(number);
         return digits + " ".repeat(Math.max(0, minLength - digits.length()));
     }

@@ -73,6 +73,12 @@ class ContestTest {
     }
 
     @Test
+    void aSumThatHasWaitedForALockIncludesTheChangeOfTheHolder() {
+        race(4, Move.SUM);
+        assertSeen(Sight.RIVAL_COUNTED);
+    }
+
+    @Test
     void transactionsOfManyPartitionsDoNotStarveEachOther() {
         race(new Rivals.Habits(8, 16, List.of(Move.WIDE)), INDEX, WrongClocks.NONE);
     }

@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.Target;
 import io.ringleader.lab.sim.TextClient;
@@ -9,13 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * Clients of a bank whose accounts are in several partitions. A transfer is a transaction, and does not change the sum
- * of all balances. A payment is a plain {@code incr}, and increases the sum.
+ * of all balances. It uses either {@code cas}, or {@code decr}, {@code incr} and {@code once}. A payment is a plain {@code incr}, and increases the sum.
  *
  * <p>An audit reads all balances. Then a transaction checks that no balance has changed in the meantime. If this
  * transaction succeeds, all balances were valid at the same moment, so their sum must be right.
@@ -25,6 +27,7 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
     private static final int OPENED_WITH = 1_000;
     private static final int CLIENTS = 3;
     private static final int AMOUNT_MAX = 50;
+    private static final int NAME_SECONDS = 600;
     /**
      * Some transfers also write a large value, called a letter. Letters fill the memory, so that a partition may have
      * no room for a transfer. This is the number of keys for letters.
@@ -41,6 +44,8 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
 
     private final Coverage coverage;
     private final int letterMaxBytes;
+    private final Balances balances = new Balances(OPENED_WITH);
+    private int names;
     private boolean opened;
     /** The sum of the payments that certainly took effect. */
     private int paid;
@@ -60,16 +65,25 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
         connected(client);
         if (random.nextInt(4) == 0) {
             payIn(client);
+        } else if (opened && random.nextBoolean()) {
+            count(client);
         } else {
             boolean mustBeThere = opened;
-            clients[client].send("gets" + keys(), answer -> use(client, answer, mustBeThere));
+            Balances.Request read = balances.begin(Map.of());
+            clients[client].send("gets" + keys(), answer -> {
+                requireBalances(read, answer);
+                use(client, answer, mustBeThere);
+            });
         }
     }
 
     private void payIn(int client) {
         int amount = 1 + random.nextInt(AMOUNT_MAX);
         perhapsPaid += amount;
-        clients[client].send("incr " + key(random.nextInt(ACCOUNTS)) + " " + amount, answer -> {
+        String key = key(random.nextInt(ACCOUNTS));
+        Balances.Request payment = balances.begin(Map.of(key, amount));
+        clients[client].send("incr " + key + " " + amount, answer -> {
+            payment.onAnswer(answer);
             if (Character.isDigit(answer.charAt(0))) {
                 paid += amount;
             } else if (!TextClient.isUnknown(answer)) {
@@ -77,6 +91,75 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
             }
             rest(client);
         });
+    }
+
+    /** Transfers money without reading. Some amounts are so large that the account may have too little. */
+    private void count(int client) {
+        List<String> pair = Draws.some(
+                random, IntStream.range(0, ACCOUNTS).mapToObj(Accounts::key).toList(), 2);
+        int amount = 1 + random.nextInt(random.nextInt(4) == 0 ? 2 * OPENED_WITH : AMOUNT_MAX);
+        String name = "transfer" + ++names;
+        String commands =
+                "once " + name + " " + NAME_SECONDS + "\r\n" + Balances.transfer(pair.get(0), pair.get(1), amount);
+        Balances.Request transfer = balances.begin(Map.of(pair.get(0), -amount, pair.get(1), amount));
+        insist(client, TextClient.transaction(commands), false, (answer, isRepeated) -> {
+            if (answer.equals("STORED")) {
+                coverage.saw(Sight.BANK_COUNTED);
+            } else if (answer.equals("NOT_STORED") && transfer.mayOverdraw()) {
+                coverage.saw(Sight.BANK_OVERDRAWN);
+            } else if (!answer.startsWith("SERVER_ERROR") && !answer.equals(TextClient.LOST)) {
+                throw cluster.failure("A transfer is refused without a reason: " + answer + " to "
+                        + commands.lines().toList());
+            }
+            // An earlier copy may still arrive, and the account may have enough by then.
+            transfer.onAnswer(isRepeated && !answer.equals("STORED") ? TextClient.LOST : answer);
+            if (answer.equals("STORED") && !isRepeated) {
+                forget(client, name, TextClient.transaction(commands));
+            } else {
+                rest(client);
+            }
+        });
+    }
+
+    /** Sends the request again while its outcome is unknown. The consumer also learns whether there were several copies. */
+    private void insist(int client, String request, boolean isRepeated, BiConsumer<String, Boolean> then) {
+        clients[client].send(request, answer -> {
+            boolean isOpen = TextClient.isUnknown(answer) || (isRepeated && answer.startsWith("SERVER_ERROR"));
+            if (!isOpen || isStopped()) {
+                then.accept(answer, isRepeated);
+                return;
+            }
+            afterPause(() -> {
+                reconnect(client, cluster.anyServer(random));
+                insist(client, request, true, then);
+            });
+        });
+    }
+
+    /** Sometimes repeats a transfer that is done. Deletes its name if no copy can arrive, so that names do not fill the memory. */
+    private void forget(int client, String name, String request) {
+        Runnable delete = () -> clients[client].send("delete " + name, deleted -> rest(client));
+        if (random.nextInt(4) > 0) {
+            delete.run();
+            return;
+        }
+        clients[client].send(request, answer -> {
+            if (answer.equals("STORED")) {
+                delete.run();
+            } else if (answer.equals("NOT_STORED")) {
+                throw cluster.failure(
+                        "A transfer that is done is refused: " + request.lines().toList());
+            } else {
+                rest(client);
+            }
+        });
+    }
+
+    private void requireBalances(Balances.Request read, String answer) {
+        TextClient.items(answer)
+                .forEach(item -> read.violation(item.key(), item.value()).ifPresent(wrong -> {
+                    throw cluster.failure(wrong);
+                }));
     }
 
     private void use(int client, String answer, boolean mustBeThere) {
@@ -99,7 +182,8 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
 
     private static List<Account> read(String answer) {
         return TextClient.items(answer).stream()
-                .map(item -> new Account(item.key(), item.casId(), Integer.parseInt(item.value())))
+                .map(item -> new Account(
+                        item.key(), item.casId(), Integer.parseInt(item.value().stripTrailing())))
                 .toList();
     }
 
@@ -122,7 +206,10 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
             int bytes = letterMaxBytes - random.nextInt(letterMaxBytes) / 2;
             commands.append(TextClient.set("letter" + random.nextInt(LETTERS), 0, "x".repeat(bytes)) + "\r\n");
         }
+        Balances.Request transfer =
+                balances.begin(Map.of(accounts.get(source).key, -amount, accounts.get(target).key, amount));
         send(client, commands, answer -> {
+            transfer.onAnswer(answer);
             if (answer.equals("STORED")) {
                 coverage.saw(Sight.BANK_TRANSFER);
             } else if (answer.contains("out of memory")) {
@@ -174,7 +261,7 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
                     .toList();
             if (mustBeThere || !accounts.isEmpty()) {
                 int sum = accounts.stream()
-                        .mapToInt(account -> Integer.parseInt(account.value()))
+                        .mapToInt(account -> Integer.parseInt(account.value().stripTrailing()))
                         .sum();
                 requireSum(sum, least, "A backup has ");
             }
@@ -194,8 +281,11 @@ final class Accounts extends PausingClients<Target> implements Backups.Witness {
     @Override
     public void verify(int node) {
         TextClient client = cluster.reader(node);
-        List<Account> accounts = read(client.ask("gets" + keys()));
+        Balances.Request read = balances.begin(Map.of());
+        String answer = client.ask("gets" + keys());
         client.close();
+        requireBalances(read, answer);
+        List<Account> accounts = read(answer);
         if (opened || !accounts.isEmpty()) {
             requireSum(accounts.stream().mapToInt(Account::balance).sum(), paid, "Node " + node + " has ");
         }

@@ -44,6 +44,12 @@ enum Act {
                 .collect(Collectors.joining());
         return TextClient.transaction(sets);
     }),
+    /** A tiny request makes the partitions copy many values. */
+    UPDATES(crowd -> TextClient.transaction(crowd.keys().stream()
+            .distinct()
+            .limit(crowd.oneIn(4) ? 1_100 : 2)
+            .map(crowd::update)
+            .collect(Collectors.joining()))),
     CONVERSATION(crowd -> crowd.conversation() + Crowd.THEN + (crowd.oneIn(5) ? "rollback" : "commit")),
     STATS(crowd -> "stats "
             + pick(
@@ -73,7 +79,7 @@ enum Act {
     /** The client sends this text on a connection of its own, see {@link Blunders}. */
     BLUNDER(crowd -> Blunders.draw(crowd.random, crowd::plainCommand));
 
-    static final List<Act> WRITES = List.of(SET, SET_TO_EXPIRE, RESIZE, PIPELINE, CHURN, TRANSACTION);
+    static final List<Act> WRITES = List.of(SET, SET_TO_EXPIRE, RESIZE, PIPELINE, CHURN, TRANSACTION, UPDATES);
 
     final Function<Crowd, String> command;
 

@@ -99,6 +99,8 @@ public final class Caches extends PausingClients<SimCluster> {
                 storeDurable(client, done);
             } else if (dice == 6 && cluster.options().flushesOnlyCaches && random.nextInt(8) == 0) {
                 flush(client, done);
+            } else if (random.nextInt(4) == 0 && !pages.isEmpty() && !durable.isEmpty()) {
+                update(client, done);
             } else {
                 read(client, dice < 8 ? pages : durable, done);
             }
@@ -159,8 +161,31 @@ public final class Caches extends PausingClients<SimCluster> {
         });
     }
 
+    private String recent(List<String> keys) {
+        return keys.get(keys.size() - 1 - random.nextInt(Math.min(PAGES, keys.size())));
+    }
+
+    /**
+     * Stores a page and a durable item again, with their old values. Later reads show that no old page has come back, and
+     * that a name is still durable. The transaction may be refused only if the page may be missing.
+     */
+    private void update(TextClient client, Runnable done) {
+        String page = recent(pages);
+        int version = versions.get(page);
+        String update = pick(random, "touch %s 0", "append %s 0 0 0\r\n", "prepend %s 0 0 0\r\n");
+        String commands = update.formatted(page) + "\r\ntouch " + recent(durable) + " 0\r\n";
+        client.send(TextClient.transaction(commands), answer -> {
+            if (answer.equals("NOT_STORED")) {
+                check(page, version, 0, null);
+            } else if (answer.equals("STORED")) {
+                coverage.saw(Sight.PAGE_UPDATED);
+            }
+            done.run();
+        });
+    }
+
     private void read(TextClient client, List<String> keys, Runnable done) {
-        String key = keys.isEmpty() ? PREFIX : keys.get(keys.size() - 1 - random.nextInt(Math.min(PAGES, keys.size())));
+        String key = keys.isEmpty() ? PREFIX : recent(keys);
         Integer version = versions.get(key);
         int flushed = flushedUpTo.getOrDefault(key, 0);
         client.send("get " + key, answer -> {

@@ -21,6 +21,8 @@ record ClientRequest(
         /** The node sends no answer, because the command has the option {@code noreply}. */
         NEVER,
         LINE,
+        /** The answer to a transaction that has only this command. */
+        VERDICT,
         /** One block for each key that was found, and then END. */
         VALUES,
         META,

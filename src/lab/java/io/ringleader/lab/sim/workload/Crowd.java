@@ -351,6 +351,13 @@ public final class Crowd extends PausingClients<SimCluster> {
         return TextClient.set(key, 0, newValue(key, habits.widthMax > 4 ? 3 : habits.valueBytes * 2 / 5));
     }
 
+    /** Returns a line of a transaction that stores the present value again. */
+    String update(String key) {
+        trafficBytes -= habits.valueBytes;
+        return pick(random, "touch %s 86400", "append %s 0 0 0\r\n", "prepend %s 0 0 0\r\n")
+                        .formatted(key) + "\r\n";
+    }
+
     String silentChange(String key) {
         trafficBytes -= habits.valueBytes / 4;
         return (oneIn(8) ? "incr " + key + " 1" : "touch " + key + " 86400") + " noreply\r\n";

@@ -2,8 +2,11 @@ package io.ringleader.lab.sim.workload;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -20,6 +23,16 @@ final class KeyGroup {
 
     /** For each transaction, the new content of the keys that it changes; null for a deleted key. */
     private final List<Map<String, Content>> transactions = new ArrayList<>();
+
+    /** For each transaction, the keys that must exist before it. A flush that removes such a key cannot come before it. */
+    private final List<Set<String>> needed = new ArrayList<>();
+
+    /** By key: the cas id that the writer has read last. */
+    final Map<String, String> casIds = new HashMap<>();
+    /** The keys that have got a new cas id since the writer has read them. */
+    final Set<String> renumbered = new HashSet<>();
+    /** The keys that a transaction has touched since the writer has read them. */
+    final Set<String> touched = new HashSet<>();
 
     private final List<String> keys;
     /**
@@ -49,7 +62,8 @@ final class KeyGroup {
         return Math.max(done, seen);
     }
 
-    void begin(Map<String, Content> changes) {
+    void begin(Map<String, Content> changes, Set<String> neededKeys) {
+        needed.add(neededKeys);
         transactions.add(changes);
     }
 
@@ -58,6 +72,7 @@ final class KeyGroup {
         if (wasDone) {
             done = transactions.size();
         } else {
+            needed.remove(needed.size() - 1);
             transactions.remove(transactions.size() - 1);
         }
     }
@@ -83,6 +98,18 @@ final class KeyGroup {
         transactions.subList(flushed, count).forEach(state::putAll);
         state.values().removeIf(content -> content == null);
         return state;
+    }
+
+    /** Returns whether all transactions after a flush at this place have found the keys that they need. */
+    private boolean isPossible(int flushed, int count) {
+        return flushed == 0
+                || IntStream.range(flushed, count)
+                        .allMatch(each -> state(flushed, each).keySet().containsAll(needed.get(each)));
+    }
+
+    /** Returns whether a flush that has ended may have removed one of these keys after its last change. */
+    boolean mayLack(Set<String> someKeys) {
+        return !state(Math.min(flushedTo, size()), size()).keySet().containsAll(someKeys);
     }
 
     /** Returns the items after all transactions, if there was no flush. */
@@ -117,7 +144,7 @@ final class KeyGroup {
     private int firstMatch(int least, Collection<String> read, Map<String, Content> found) {
         return IntStream.rangeClosed(flushedFrom, flushedTo)
                 .flatMap(flushed -> IntStream.rangeClosed(Math.max(flushed, least), transactions.size())
-                        .filter(count -> isSame(state(flushed, count), read, found)))
+                        .filter(count -> isSame(state(flushed, count), read, found) && isPossible(flushed, count)))
                 .min()
                 .orElse(-1);
     }

@@ -1,5 +1,7 @@
 package io.ringleader.lab.sim.workload;
 
+import static io.ringleader.lab.sim.Draws.pick;
+
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
@@ -27,6 +29,9 @@ final class Lifetimes extends PausingClients<SimCluster> {
      */
     private static final List<Integer> SECONDS = List.of(1, 2, 4, 8, 60, 3_600, 7_200, 86_400, 2_592_000);
 
+    /** Only for a name, a number above 30 days is still a duration. */
+    private static final int NAME_MAX_SECONDS = 999_999_999;
+
     private static final int AWAITED_SECONDS = 8;
     private static final Set<String> DONE = Set.of("OK", "STORED", "TOUCHED", "HD", "COMMITTED");
 
@@ -40,10 +45,14 @@ final class Lifetimes extends PausingClients<SimCluster> {
         CONVERSATION,
         /** A transaction changes the value and keeps the time to live. */
         KEPT,
+        /** Like {@link #KEPT}, in one request. */
+        UPDATED,
+        /** A transaction in one request touches the item. */
+        RENEWED,
         NAME;
 
-        List<String> commands(String key, int seconds) {
-            String timed = "set " + key + " 0 " + seconds + " 1\r\nx";
+        List<String> commands(String key, int seconds, Random random) {
+            String timed = "set " + key + " 0 " + seconds + " 1\r\n7";
             String beside = "set " + key + "b 0 0 1\r\nx";
             // The life begins when the partition applies the commit, and a get waits for that.
             String read = "get " + key;
@@ -55,6 +64,16 @@ final class Lifetimes extends PausingClients<SimCluster> {
                 case TRANSACTION -> List.of(TextClient.transaction(timed + "\r\n" + beside + "\r\n"), read);
                 case CONVERSATION -> List.of("begin", timed, beside, "commit");
                 case KEPT -> List.of(timed, "begin", "append " + key + " 0 0 1\r\ny", beside, "commit");
+                case UPDATED -> {
+                    String update =
+                            pick(random, "incr %s 5", "decr %s 5", "append %s 0 0 1\r\ny", "prepend %s 0 0 1\r\ny");
+                    yield List.of(timed, TextClient.transaction(update.formatted(key) + "\r\n" + beside + "\r\n"));
+                }
+                case RENEWED ->
+                    List.of(
+                            TextClient.set(key, pick(random, 0, 3_600), "x"),
+                            TextClient.transaction("touch " + key + " " + seconds + "\r\n" + beside + "\r\n"),
+                            read);
                 case NAME ->
                     List.of(TextClient.transaction("once " + key + " " + seconds + "\r\n" + beside + "\r\n"), read);
             };
@@ -93,9 +112,12 @@ final class Lifetimes extends PausingClients<SimCluster> {
         Way way = Way.values()[random.nextInt(Way.values().length)];
         String key = "life" + ++lastNumber;
         int seconds = SECONDS.get(random.nextInt(SECONDS.size()));
+        if (way == Way.NAME && random.nextInt(3) == 0) {
+            seconds = pick(random, 2_592_001, 7_776_000, NAME_MAX_SECONDS);
+        }
         Life life = new Life(key, way, seconds, ages.begin(cluster.partitionOf(key)));
         List<String> answers = new ArrayList<>();
-        List<String> commands = way.commands(key, seconds);
+        List<String> commands = way.commands(key, seconds, random);
         for (String command : commands) {
             clients[client].send(command, answer -> {
                 answers.add(answer);
@@ -106,6 +128,7 @@ final class Lifetimes extends PausingClients<SimCluster> {
                     ages.restart(life.age);
                     lives.add(life);
                 } else {
+                    requireReason(life, answers);
                     ages.end(life.age);
                 }
                 rest(client);
@@ -113,10 +136,21 @@ final class Lifetimes extends PausingClients<SimCluster> {
         }
     }
 
+    /** A transaction may miss the item that was just stored only if this item has expired. */
+    private void requireReason(Life life, List<String> answers) {
+        ages.look();
+        boolean mayBeOver = life.way == Way.UPDATED && life.age.most() >= life.seconds * 1_000.0;
+        if (answers.get(0).equals("STORED") && answers.contains("NOT_STORED") && life.way != Way.KEPT && !mayBeOver) {
+            throw cluster.failure("A transaction is refused without a reason: " + life + " has got " + answers);
+        }
+    }
+
+    /** A transaction that appends nothing also shows whether the item is there. */
     private void look(int client, Life life) {
         ages.look();
         double least = life.age.least();
-        clients[client].send("get " + life.key, answer -> {
+        String update = TextClient.transaction(TextClient.store("append", life.key, 0, "") + "\r\n");
+        clients[client].send(random.nextInt(8) == 0 ? update : "get " + life.key, answer -> {
             ages.look(); // a restart may have set the time back while the read waited
             judge(life, Math.min(least, life.age.least()), answer);
             rest(client);
@@ -131,14 +165,14 @@ final class Lifetimes extends PausingClients<SimCluster> {
     private void judge(Life life, double least, String answer) {
         ages.look();
         double toldMillis = life.seconds * 1_000.0;
-        if (answer.equals("END")) {
+        if (answer.equals("END") || answer.equals("NOT_STORED")) {
             if (life.age.most() < toldMillis) {
                 throw cluster.failure(life + " ended early, after " + (long) life.age.most() + " ms at most");
             }
             coverage.saw(Sight.ITEM_EXPIRED);
             lives.remove(life);
             ages.end(life.age);
-        } else if (answer.startsWith("VALUE ") && least > toldMillis + ages.lateMillis()) {
+        } else if ((answer.startsWith("VALUE ") || answer.equals("STORED")) && least > toldMillis + ages.lateMillis()) {
             throw cluster.failure(life + " is there after " + (long) least + " ms at least");
         }
     }

@@ -7,6 +7,7 @@ import io.ringleader.lab.sim.workload.ClientRequest.Form;
 import io.ringleader.lab.sim.workload.Key.Sequel;
 import io.ringleader.lab.sim.workload.Key.Use;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -15,6 +16,8 @@ import java.util.stream.Collectors;
  */
 final class Requests {
     private static final int KEYS_MORE_MAX = 5;
+    /** {@code decr} is missing, because its NOT_STORED would not tell whether the item is there. */
+    private static final Set<Kind> UPDATES = Set.of(Kind.INCR, Kind.APPEND, Kind.PREPEND, Kind.TOUCH);
 
     private final Draw draw;
     private final Keys keys;
@@ -68,8 +71,15 @@ final class Requests {
         };
     }
 
-    /** Returns a request whose answer is one line. Sometimes the request has {@code noreply}, and gets no answer. */
+    /**
+     * Returns a request whose answer is one line. Sometimes the request has {@code noreply}, and gets no answer. And sometimes
+     * it is a transaction, which must treat flags, expiry and marks as the plain command does.
+     */
     private ClientRequest line(Kind kind, Key key, Command command, String text) {
+        if (UPDATES.contains(kind) && draw.oneIn(4)) {
+            String bytes = TextClient.transaction(text + "\r\n") + "\r\n";
+            return new ClientRequest(kind.toString(), List.of(key), command, bytes, Form.VERDICT, null, false);
+        }
         Form form = draw.oneIn(25) ? Form.NEVER : Form.LINE;
         String bytes = (form == Form.NEVER ? TextClient.noreply(text) : text) + "\r\n";
         return new ClientRequest(kind.toString(), List.of(key), command, bytes, form, null, false);

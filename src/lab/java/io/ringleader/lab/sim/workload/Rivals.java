@@ -14,6 +14,8 @@ import java.util.Arrays;
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -28,6 +30,12 @@ import java.util.stream.IntStream;
 public final class Rivals extends PausingClients<SimCluster> {
     /** No other workload uses the keys with this number and the next few numbers. */
     private static final int FIRST_KEY = 72;
+
+    /** The two keys of {@link Move#SUM} have this number and the next number. */
+    private static final int FIRST_COUNTER = 98;
+
+    /** No run takes this much from a counter, so no {@code decr} may be refused. */
+    private static final int COUNTERS_BEGIN = 1_000_000;
 
     /** The keys of all other workloads have lower numbers. */
     private static final int FIRST_OWN_KEY = 100;
@@ -44,14 +52,16 @@ public final class Rivals extends PausingClients<SimCluster> {
         BLIND,
         /** Sets all keys without reading them. */
         WIDE,
-        /** Reads two keys, and changes them with {@code cas}. */
+        /** Reads two keys, and changes each with {@code cas}, or with {@code check} and {@code incr}. */
         CAS,
-        /** Reads two keys, and changes at most one. So it locks a key, but gives no reason to refuse a rival there. */
+        /** Reads two keys, and changes at most one. So it locks or touches a key, but gives no reason to refuse a rival there. */
         CHECK,
         /** Reads and sets two keys between {@code begin} and {@code commit}. */
         INTERACTIVE,
         /** Like {@link #BLIND} or {@link #CAS}, but has a name, and goes to two connections at the same time. */
         TWICE,
+        /** Moves an amount between two counters with {@code decr} and {@code incr}, and sometimes also sets the hot key. */
+        SUM,
         /** Client i sets the keys i and i + 1. For example, three clients set AB, BC and CA. */
         RING,
         /** Sets the hot key, and the client's own key in another partition. */
@@ -76,7 +86,7 @@ public final class Rivals extends PausingClients<SimCluster> {
         private static final int CROWD_MIN = 24;
 
         private static final List<Move> MIXED =
-                List.of(Move.BLIND, Move.WIDE, Move.CAS, Move.CHECK, Move.INTERACTIVE, Move.TWICE);
+                List.of(Move.BLIND, Move.WIDE, Move.CAS, Move.CHECK, Move.INTERACTIVE, Move.TWICE, Move.SUM);
 
         private static final List<Move> GUESTS = List.of(Move.LOCAL, Move.LOCAL, Move.PLAIN_WRITE, Move.PLAIN_READ);
 
@@ -100,12 +110,17 @@ public final class Rivals extends PausingClients<SimCluster> {
         public static Habits drawDense(Random random) {
             int ringKeys = pick(random, 3, 3, 4, 5);
             List<Move> ofCrowd = pick(
-                    random, List.of(Move.BLIND), List.of(Move.BLIND), List.of(Move.TAIL), Draws.some(random, MIXED, 2));
+                    random,
+                    List.of(Move.BLIND),
+                    List.of(Move.BLIND),
+                    List.of(Move.TAIL),
+                    List.of(Move.SUM),
+                    Draws.some(random, MIXED, 2));
             Habits rivals = pick(
                     random,
                     new Habits(ringKeys * pick(random, 1, 1, 2), ringKeys, List.of(Move.RING)),
                     new Habits(pick(random, CROWD_MIN, 36, 48), pick(random, 2, 2, 3), ofCrowd),
-                    new Habits(pick(random, 3, 6, 12), 2, List.of(pick(random, Move.BLIND, Move.TAIL))));
+                    new Habits(pick(random, 3, 6, 12), 2, List.of(pick(random, Move.BLIND, Move.TAIL, Move.SUM))));
             List<Move> guests = Draws.some(random, GUESTS, pick(random, 0, 2, GUESTS.size()));
             return new Habits(rivals.clients, rivals.keys, rivals.moves, guests, rivals.clients * pick(random, 2, 8));
         }
@@ -116,6 +131,9 @@ public final class Rivals extends PausingClients<SimCluster> {
     private final Habits habits;
     private final List<String> keys;
     private final Set<String> usedKeys;
+    private final List<String> counters;
+    private final Balances balances = new Balances(COUNTERS_BEGIN);
+    private boolean hasCounters;
     private int workingRivals;
     private boolean mayBeFlushed;
     private boolean isRacing;
@@ -128,6 +146,9 @@ public final class Rivals extends PausingClients<SimCluster> {
         workingRivals = habits.clients;
         keys = IntStream.range(0, habits.keys)
                 .mapToObj(i -> cluster.keyOf(i % cluster.config().partitions(), FIRST_KEY + i))
+                .toList();
+        counters = IntStream.range(0, 2)
+                .mapToObj(i -> cluster.keyOf(i % cluster.config().partitions(), FIRST_COUNTER + i))
                 .toList();
         usedKeys = new LinkedHashSet<>(keys);
     }
@@ -221,6 +242,7 @@ public final class Rivals extends PausingClients<SimCluster> {
         usedKeys.addAll(used);
         switch (move) {
             case INTERACTIVE -> interact(client, used, then);
+            case SUM -> count(client, used, then);
             case LOCAL -> writeAndReadEverywhere(client, used, then);
             case PLAIN_WRITE -> replace(client, used.get(0), then);
             case PLAIN_READ -> read(client, used, then, reads -> then.run());
@@ -231,6 +253,7 @@ public final class Rivals extends PausingClients<SimCluster> {
     private List<String> keysOf(Move move, int client) {
         return switch (move) {
             case WIDE -> keys;
+            case SUM -> keys.subList(0, random.nextInt(2));
             case RING -> List.of(keys.get(client % keys.size()), keys.get((client + 1) % keys.size()));
             case TAIL -> List.of(keys.get(0), ownKey(client));
             case LOCAL -> List.of(keys.get(0), cluster.keyOf(0, FIRST_OWN_KEY + client));
@@ -268,6 +291,33 @@ public final class Rivals extends PausingClients<SimCluster> {
         });
     }
 
+    /** @param changed the shared keys that the transaction also sets */
+    private void count(TextClient client, List<String> changed, Runnable then) {
+        if (!hasCounters) {
+            StringBuilder adds = new StringBuilder();
+            counters.forEach(key -> adds.append(TextClient.store("add", key, 0, "" + COUNTERS_BEGIN) + "\r\n"));
+            send(client, TextClient.transaction(adds), answer -> {
+                hasCounters |= RivalHistory.isSuccess(answer) || RivalHistory.isRefusal(answer);
+                then.run();
+            });
+            return;
+        }
+        List<String> pair = Draws.some(random, counters, 2);
+        int amount = 1 + random.nextInt(9);
+        Transaction transaction = history.begin(List.of(), changed);
+        Balances.Request transfer = balances.begin(Map.of(pair.get(0), -amount, pair.get(1), amount));
+        StringBuilder parts = new StringBuilder(Balances.transfer(pair.get(0), pair.get(1), amount));
+        changed.forEach(key -> parts.append(TextClient.set(key, 0, "" + transaction.number) + "\r\n"));
+        commit(client, transaction, TextClient.transaction(parts), answer -> {
+            transfer.onAnswer(answer);
+            if (RivalHistory.isSuccess(answer)) {
+                coverage.saw(Sight.RIVAL_COUNTED);
+            }
+            hasCounters &= !RivalHistory.isRefusal(answer); // a flush has removed them
+            then.run();
+        });
+    }
+
     /** A refused {@code set} might remove the key. A refused {@code replace} has only found that the key is missing. */
     private void replace(TextClient client, String key, Runnable then) {
         long askedAt = history.now();
@@ -301,9 +351,13 @@ public final class Rivals extends PausingClients<SimCluster> {
         });
     }
 
-    private static String part(Read read, List<String> changed, String value) {
+    private String part(Read read, List<String> changed, String value) {
+        String check = "check " + read.key() + " " + read.casId();
+        boolean updates = read.writer() != RivalHistory.NOBODY && random.nextBoolean();
         if (!changed.contains(read.key())) {
-            return "check " + read.key() + " " + read.casId();
+            return updates ? check + "\r\ntouch " + read.key() + " 0" : check;
+        } else if (updates) {
+            return check + "\r\nincr " + read.key() + " " + (Integer.parseInt(value) - read.writer());
         }
         return read.writer() == RivalHistory.NOBODY
                 ? TextClient.store("add", read.key(), 0, value)
@@ -422,9 +476,24 @@ public final class Rivals extends PausingClients<SimCluster> {
             }
             history.onRead(key, askedAt, answer);
         }
+        Optional<String> wrongCounter = hasCounters ? wrongCounter(reader) : Optional.empty();
         reader.close();
-        history.violation().filter(any -> !mayBeFlushed).ifPresent(violation -> {
+        history.violation().or(() -> wrongCounter).filter(any -> !mayBeFlushed).ifPresent(violation -> {
             throw cluster.failure(violation);
         });
+    }
+
+    private Optional<String> wrongCounter(TextClient reader) {
+        Balances.Request read = balances.begin(Map.of());
+        List<TextClient.Item> items = TextClient.items(reader.ask("get " + String.join(" ", counters)));
+        long sum = items.stream()
+                .mapToLong(item -> Long.parseLong(item.value().stripTrailing()))
+                .sum();
+        if (sum != 2L * COUNTERS_BEGIN) {
+            return Optional.of("The counters of the rivals have a wrong sum: " + items);
+        }
+        return items.stream()
+                .flatMap(item -> read.violation(item.key(), item.value()).stream())
+                .findFirst();
     }
 }

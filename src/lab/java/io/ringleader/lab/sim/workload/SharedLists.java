@@ -9,16 +9,21 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * Clients that append to lists and write registers in several partitions. A register is a key that has only one value
  * at a time. The clients use plain commands, transactions in one request, and transactions of several commands.
+ *
+ * <p>Some lists grow at their front, and one register falls, so that {@code prepend} and {@code decr} are used, too.
  *
  * <p>A transaction in one request has a name, so that it takes effect only once. The client repeats it until the
  * outcome is known. At the end, there must be one order of all operations that explains all answers.
@@ -27,6 +32,11 @@ final class SharedLists extends PausingClients<SimCluster> {
     private static final int LISTS = 6;
     private static final int REGISTERS = 2;
     private static final String REGISTER = "register";
+    private static final Set<String> REVERSED = Set.of(key(0), key(1));
+    private static final String FALLING = key(LISTS);
+    /** The falling register has this number minus its element. So the number soon loses a digit. */
+    private static final int FALLS_FROM = 10_000_050;
+
     private static final int CLIENTS = 4;
     private static final int NAME_SECONDS = 600;
 
@@ -41,7 +51,10 @@ final class SharedLists extends PausingClients<SimCluster> {
         }
     }
 
+    private record Refusal(Wish wish, long returned, String text) {}
+
     private final Coverage coverage;
+    private final List<Refusal> refusals = new ArrayList<>();
     private final List<ListTransaction> done = new ArrayList<>();
     /**
      * Maps each value of a register to a list: first all earlier values that the writer of this value knew of, then the
@@ -91,8 +104,7 @@ final class SharedLists extends PausingClients<SimCluster> {
             });
             return;
         }
-        String text = "," + append(wish, key);
-        clients[client].send(TextClient.store("append", key, 0, text), answer -> end(client, wish, answer));
+        clients[client].send(extension(wish, key), answer -> end(client, wish, answer));
     }
 
     private void oneRequest(int client, Wish wish) {
@@ -104,21 +116,41 @@ final class SharedLists extends PausingClients<SimCluster> {
                 return;
             }
             StringBuilder commands = new StringBuilder();
-            for (String key : keys) {
-                String id = ids.get(key);
-                if (random.nextInt(3) == 0) {
-                    commands.append("check ").append(key).append(' ').append(id == null ? "0" : id);
-                } else {
-                    String value = extended(wish, key);
-                    String head = key + " 0 0 " + value.length();
-                    commands.append((id == null ? "add " + head : "cas " + head + " " + id) + "\r\n" + value);
-                }
-                commands.append("\r\n");
-            }
+            keys.forEach(key -> commands.append(lines(wish, key, ids.get(key))).append("\r\n"));
             String name = "named" + ++lastElement;
             String text = "once " + name + " " + NAME_SECONDS + "\r\n" + commands;
             insist(client, wish, TextClient.transaction(text), 0);
         });
+    }
+
+    /**
+     * Returns what a transaction does with one key. If it has no condition, its read of the key does not count.
+     *
+     * @param id the cas id that the client has read; null if the key was missing
+     */
+    private String lines(Wish wish, String key, String id) {
+        String check = "check " + key + " " + (id == null ? "0" : id);
+        int dice = random.nextInt(id == null ? 3 : 8);
+        if (dice == 0) {
+            return check;
+        } else if (dice < 3) {
+            String value = extended(wish, key);
+            String head = key + " 0 0 " + value.length();
+            return (id == null ? "add " + head : "cas " + head + " " + id) + "\r\n" + value;
+        }
+        boolean touches = dice == 3;
+        if (!touches && key.startsWith(REGISTER)) {
+            List<Integer> values = wish.reads.get(key);
+            extended(wish, key);
+            int delta = lastElement - values.get(values.size() - 1);
+            return check + (key.equals(FALLING) ? "\r\ndecr " : "\r\nincr ") + key + " " + delta;
+        }
+        String update = touches ? "touch " + key + " 0" : extension(wish, key);
+        if (random.nextBoolean()) {
+            return check + "\r\n" + update;
+        }
+        wish.reads.remove(key);
+        return update;
     }
 
     /** Sends the transaction. If its outcome is unknown, sends the same transaction again, to any node. */
@@ -127,6 +159,10 @@ final class SharedLists extends PausingClients<SimCluster> {
             if (!TextClient.isUnknown(answer) || isStopped()) {
                 if (times > 0 && answer.equals("STORED")) {
                     coverage.saw(Sight.TRANSACTION_SENT_AGAIN);
+                }
+                if (answer.equals("NOT_STORED") || answer.startsWith("CLIENT_ERROR")) {
+                    refusals.add(new Refusal(
+                            wish, now(), answer + " to " + request.lines().toList()));
                 }
                 // An error such as "not applied" is only about this attempt. An earlier attempt may have taken effect,
                 // or may still do so.
@@ -196,6 +232,13 @@ final class SharedLists extends PausingClients<SimCluster> {
         return lastElement;
     }
 
+    /** Returns the command that adds a new element to this list. */
+    private String extension(Wish wish, String key) {
+        return REVERSED.contains(key)
+                ? TextClient.store("prepend", key, 0, append(wish, key) + ",")
+                : TextClient.store("append", key, 0, "," + append(wish, key));
+    }
+
     /**
      * Returns a new value for the key. For a list, this is the list that the client has read, with a new element at its
      * end. For a register, this is only the new element.
@@ -205,11 +248,20 @@ final class SharedLists extends PausingClients<SimCluster> {
             List<Integer> values = new ArrayList<>(wish.reads.get(key));
             values.add(append(wish, key));
             registers.put(lastElement, values);
-            return Integer.toString(lastElement);
+            return Integer.toString(key.equals(FALLING) ? FALLS_FROM - lastElement : lastElement);
         }
-        StringBuilder text = new StringBuilder("0");
-        wish.reads.get(key).forEach(element -> text.append(',').append(element));
-        return text.append(',').append(append(wish, key)).toString();
+        List<Integer> elements = new ArrayList<>(List.of(0));
+        elements.addAll(wish.reads.get(key));
+        elements.add(append(wish, key));
+        return inStoredOrder(key, elements).stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    private static List<Integer> inStoredOrder(String key, List<Integer> elements) {
+        List<Integer> copy = new ArrayList<>(elements);
+        if (REVERSED.contains(key)) {
+            Collections.reverse(copy);
+        }
+        return copy;
     }
 
     /** Stores the values from the answer in {@link Wish#reads}. Returns the cas ids of the keys that exist. */
@@ -225,10 +277,27 @@ final class SharedLists extends PausingClients<SimCluster> {
 
     private List<Integer> values(String key, String text) {
         if (key.startsWith(REGISTER)) {
-            return registers.get(Integer.valueOf(text));
+            int number = Integer.parseInt(text.stripTrailing());
+            List<Integer> values = registers.get(key.equals(FALLING) ? FALLS_FROM - number : number);
+            if (values == null) {
+                throw cluster.failure("A register has a value that nobody has written: " + key + " has " + text);
+            }
+            return values;
         }
         // Skip the first element. It is always 0, and exists only so that the value is never empty.
-        return Arrays.stream(text.split(",")).skip(1).map(Integer::valueOf).toList();
+        List<Integer> elements = inStoredOrder(
+                key, Arrays.stream(text.split(",")).map(Integer::valueOf).toList());
+        return elements.subList(1, elements.size());
+    }
+
+    /** No key is ever removed. So the only reason is that another client has changed a key after the read. */
+    private boolean hasReason(Refusal refusal) {
+        return refusal.text.startsWith("NOT_STORED")
+                && done.stream()
+                        .filter(other -> other.invoked() <= refusal.returned)
+                        .flatMap(other -> other.appends().entrySet().stream())
+                        .anyMatch(append -> refusal.wish.reads.containsKey(append.getKey())
+                                && !refusal.wish.reads.get(append.getKey()).contains(append.getValue()));
     }
 
     private long now() {
@@ -255,5 +324,9 @@ final class SharedLists extends PausingClients<SimCluster> {
         StrictSerializability.violation(done).ifPresent(wrong -> {
             throw cluster.failure("The transactions have no order: " + wrong);
         });
+        refusals.removeIf(this::hasReason);
+        if (!refusals.isEmpty()) {
+            throw cluster.failure("A transaction is refused without a reason: " + refusals.get(0).text);
+        }
     }
 }

@@ -65,6 +65,7 @@ final class TextDialect implements Dialect {
     public List<Heard> read(ClientRequest request, List<Piece> pieces) {
         return switch (request.form()) {
             case LINE -> List.of(line(request, pieces.get(0)));
+            case VERDICT -> List.of(verdict(request, pieces.get(0)));
             case META -> List.of(meta(request, pieces.get(0)));
             case VALUES -> values(request, pieces);
             default -> List.of();
@@ -73,6 +74,20 @@ final class TextDialect implements Dialect {
 
     private static Heard line(ClientRequest request, Piece piece) {
         return new ReplyLine(piece.head()).answer().map(Heard::of).orElseGet(() -> error(request, piece));
+    }
+
+    /** Returns what the plain command would have answered. The model has no overflow, so that error counts as no effect. */
+    private static Heard verdict(ClientRequest request, Piece piece) {
+        String line = piece.head();
+        if (line.equals("STORED")) {
+            return Heard.of(Answer.of(successOf(request.command())));
+        } else if (line.equals("NOT_STORED")) {
+            return Heard.of(request.command() instanceof Command.Store ? Answer.notStored() : Answer.notFound());
+        } else if (line.startsWith("CLIENT_ERROR") && line.contains("non-numeric value")) {
+            return Heard.of(Answer.of(Status.NON_NUMERIC));
+        }
+        boolean overflows = line.startsWith("CLIENT_ERROR") && line.endsWith(" beyond " + Long.toUnsignedString(-1));
+        return overflows ? Heard.NOT_APPLIED : error(request, piece);
     }
 
     static Heard error(ClientRequest request, Piece piece) {

@@ -1,5 +1,9 @@
 package io.ringleader.lab.sim.workload;
 
+import static io.ringleader.lab.sim.Draws.pick;
+import static io.ringleader.lab.sim.workload.Change.NOT_STORED;
+
+import io.ringleader.lab.linearizability.Numbers;
 import io.ringleader.lab.linearizability.Operation.Outcome;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Draws;
@@ -9,9 +13,12 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.workload.KeyGroup.Content;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -19,6 +26,8 @@ import java.util.function.Consumer;
  * Checks that each transaction takes effect completely or not at all. Some clients, the writers, change the keys of a
  * {@link KeyGroup} by transactions. Other clients read several of these keys with one command, at any node. Each answer
  * must show all changes of a transaction or none.
+ *
+ * <p>Each group has one writer, which therefore knows the right answer to each transaction.
  *
  * <p>Other clients may flush all keys meanwhile. Such a flush must remove all changes of a transaction or none.
  */
@@ -35,23 +44,13 @@ final class WholeTransactions extends PausingClients<Target> implements Backups.
     private static final int OTHERS_MAX = 6;
     private static final int OTHER_KEYS = 16;
 
-    /** A command of a transaction. */
-    private record Change(String verb, String key, Content content) {
-        boolean holds(Map<String, Content> before) {
-            return switch (verb) {
-                case "add" -> !before.containsKey(key);
-                case "replace" -> before.containsKey(key);
-                default -> true;
-            };
-        }
-
-        String text() {
-            return content == null
-                    ? "delete " + key
-                    : verb + " " + key + " " + content.flags() + " 0 "
-                            + content.value().length() + "\r\n" + content.value();
-        }
-    }
+    /**
+     * A transaction in one request.
+     *
+     * @param refusals the right answers if the transaction must be refused and no key was flushed; otherwise empty
+     * @param needed the keys that must exist
+     */
+    private record Request(String text, List<Change> changes, List<String> refusals, Set<String> needed) {}
 
     private final Coverage coverage;
     /** Whether other clients sometimes send a {@code flush_all}. Then the writers cannot know whether a key exists. */
@@ -99,6 +98,8 @@ final class WholeTransactions extends PausingClients<Target> implements Backups.
         }
         if (!isFlushed && random.nextInt(CONVERSATION_ONE_IN) == 0) {
             converse(client, groups[client]);
+        } else if (random.nextInt(3) == 0) {
+            readCasIds(client, groups[client]);
         } else {
             oneRequest(client, groups[client]);
         }
@@ -106,22 +107,48 @@ final class WholeTransactions extends PausingClients<Target> implements Backups.
 
     // ---- writing
 
-    private List<Change> changes(KeyGroup group) {
+    private List<Change> changes(KeyGroup group, boolean mayUpdate) {
         Map<String, Content> before = group.newest();
         List<Change> changes = new ArrayList<>();
         for (String key : some(group.keys())) {
-            Content content = new Content("v" + ++lastNumber, Integer.toString(random.nextInt(3)));
+            String flags = Integer.toString(random.nextInt(3));
             boolean isThere = before.containsKey(key);
             if (random.nextInt(ANY_CONDITION_ONE_IN) == 0) {
                 isThere = !isThere;
             }
-            switch (random.nextInt(isFlushed ? 3 : 4)) {
-                case 0 -> changes.add(new Change("delete", key, null));
-                case 1, 2 -> changes.add(new Change("set", key, content));
-                default -> changes.add(new Change(isThere ? "replace" : "add", key, content));
+            if (mayUpdate && isThere && random.nextBoolean()) {
+                changes.add(update(key, before.get(key), flags));
+                continue;
             }
+            String verb = switch (random.nextInt(isFlushed ? 3 : 4)) {
+                case 0 -> "delete";
+                case 1, 2 -> "set";
+                default -> isThere ? "replace" : "add";
+            };
+            changes.add(new Change(verb, key, value(), flags));
         }
         return changes;
+    }
+
+    /** Returns a word, a small number, or a number that is nearly too large. */
+    private String value() {
+        long number = ++lastNumber;
+        return pick(random, "v" + number, "" + number, "" + number, Long.toUnsignedString(-number));
+    }
+
+    /** Many deltas just reach zero or the largest number, or just exceed this limit. */
+    private Change update(String key, Content old, String flags) {
+        Long parsed = old == null ? null : Numbers.parse(old.value());
+        long number = parsed == null ? 0 : parsed;
+        boolean counts = parsed == null ? random.nextInt(ANY_CONDITION_ONE_IN) == 0 : random.nextInt(3) > 0;
+        String verb = counts ? pick(random, "incr", "decr") : pick(random, "append", "prepend", "touch");
+        long room = verb.equals("decr") ? number : -1 - number;
+        String operand = switch (verb) {
+            case "incr", "decr" -> Long.toUnsignedString(pick(random, 0L, 1L, 7L, room >>> 1, room, room + 1));
+            case "touch" -> pick(random, "0", "0", "2592000", "2592000", "-1");
+            default -> pick(random, "", "7", "+" + ++lastNumber);
+        };
+        return new Change(verb, key, operand, flags);
     }
 
     /** Returns at least one of the keys, in any order. */
@@ -129,31 +156,88 @@ final class WholeTransactions extends PausingClients<Target> implements Backups.
         return Draws.some(random, keys, 1 + random.nextInt(keys.size()));
     }
 
-    private static Map<String, Content> contents(List<Change> changes) {
+    private static Map<String, Content> contents(List<Change> changes, Map<String, Content> before) {
         Map<String, Content> contents = new HashMap<>();
-        changes.forEach(change -> contents.put(change.key(), change.content()));
+        changes.forEach(change -> contents.put(change.key(), change.result(before.get(change.key()))));
         return contents;
     }
 
+    /** Each change must give a new cas id, except a touch. */
+    private void readCasIds(int client, KeyGroup group) {
+        clients[client].send("gets " + String.join(" ", group.keys()), answer -> {
+            for (TextClient.Item item : TextClient.items(answer)) {
+                String old = group.casIds.put(item.key(), item.casId());
+                boolean mustBeNew = group.renumbered.remove(item.key());
+                if (old != null && old.equals(item.casId()) == mustBeNew) {
+                    throw cluster.failure(
+                            "A cas id is wrong: " + item + (mustBeNew ? " must not have " : " must have ") + old);
+                }
+                if (group.touched.remove(item.key()) && old != null && !mustBeNew) {
+                    coverage.saw(Sight.TOUCH_KEPT_CAS_ID);
+                }
+            }
+            rest(client);
+        });
+    }
+
     private void oneRequest(int client, KeyGroup group) {
-        List<Change> changes = changes(group);
-        boolean holds = changes.stream().allMatch(change -> change.holds(group.newest()));
+        Map<String, Content> before = group.newest();
+        List<Change> changes = changes(group, true);
+        List<String> refusals = new ArrayList<>();
+        Set<String> needed = new HashSet<>();
         StringBuilder value = new StringBuilder("once whole" + ++lastNumber + " " + NAME_SECONDS + "\r\n");
-        changes.forEach(change -> value.append(change.text()).append("\r\n"));
-        group.begin(contents(changes));
-        insist(client, group, TextClient.transaction(value), holds || isFlushed, true);
+        for (Change change : changes) {
+            String key = change.key();
+            String lines = change.text() + "\r\n";
+            boolean isCurrent = before.containsKey(key) && !group.renumbered.contains(key);
+            boolean checks =
+                    group.casIds.containsKey(key) && random.nextInt(isCurrent ? 2 : 2 * ANY_CONDITION_ONE_IN) == 0;
+            if (checks) {
+                String check = "check " + key + " " + group.casIds.get(key) + "\r\n";
+                lines = random.nextBoolean() ? check + lines : lines + check;
+            }
+            if (checks || change.isUpdate()) {
+                needed.add(key);
+            }
+            (checks && !isCurrent ? Optional.of(NOT_STORED) : change.refusal(before.get(key))).ifPresent(refusals::add);
+            value.append(lines);
+        }
+        group.begin(refusals.isEmpty() ? contents(changes, before) : Map.of(), needed);
+        insist(client, group, new Request(TextClient.transaction(value), changes, refusals, needed), true);
+    }
+
+    private void end(KeyGroup group, List<Change> changes, boolean wasDone) {
+        group.end(wasDone);
+        if (wasDone) {
+            changes.forEach(change -> (change.keepsCasId() ? group.touched : group.renumbered).add(change.key()));
+        }
+    }
+
+    /** If several commands refuse the transaction, the answer may come from any of them. */
+    private boolean isRight(KeyGroup group, Request request, String answer) {
+        if (answer.equals("STORED")) {
+            return request.refusals.isEmpty();
+        }
+        boolean mayBeFlushed =
+                ((flushesUnderWay > 0 || isUnclear) && !request.needed.isEmpty()) || group.mayLack(request.needed);
+        return request.refusals.stream().anyMatch(answer::endsWith) || (answer.equals(NOT_STORED) && mayBeFlushed);
     }
 
     /** Sends the transaction. If its outcome is unknown, sends the same transaction again, to any node. */
-    private void insist(int client, KeyGroup group, String request, boolean holds, boolean isFirst) {
-        clients[client].send(request, answer -> {
-            boolean isRefused = answer.equals("NOT_STORED");
+    private void insist(int client, KeyGroup group, Request request, boolean isFirst) {
+        clients[client].send(request.text, answer -> {
+            boolean isMistaken = answer.startsWith("CLIENT_ERROR");
+            boolean isRefused = answer.equals(NOT_STORED) || isMistaken;
             if (answer.equals("STORED") || isRefused) {
-                if (isRefused == holds) {
-                    throw cluster.failure("The answer is " + answer + " to " + request);
+                end(group, request.changes, !isRefused);
+                if (!isRight(group, request, answer)) {
+                    throw cluster.failure("A transaction gets a wrong answer: " + answer + " to "
+                            + request.text.lines().toList() + ", with " + group.newest());
                 }
-                group.end(!isRefused);
-                coverage.saw(isRefused ? Sight.TRANSACTION_REFUSED : Sight.TRANSACTION_DONE);
+                coverage.saw(
+                        isMistaken
+                                ? Sight.UPDATE_MISTAKEN
+                                : isRefused ? Sight.TRANSACTION_REFUSED : Sight.TRANSACTION_DONE);
                 rest(client);
             } else if (isFirst && !TextClient.isUnknown(answer)) {
                 group.end(false);
@@ -166,7 +250,7 @@ final class WholeTransactions extends PausingClients<Target> implements Backups.
             } else {
                 afterPause(() -> {
                     reconnect(client, cluster.anyServer(random));
-                    insist(client, group, request, holds, false);
+                    insist(client, group, request, false);
                 });
             }
         });
@@ -179,27 +263,29 @@ final class WholeTransactions extends PausingClients<Target> implements Backups.
      */
     private void converse(int client, KeyGroup group) {
         Map<String, Content> before = group.newest();
-        List<Change> changes = changes(group);
+        List<Change> changes = changes(group, false);
         TextClient asking = clients[client];
         asking.send("begin", any -> {});
         for (Change change : changes) {
             asking.send(change.text(), answer -> requireRight(change, before, answer));
         }
-        group.begin(
-                contents(changes.stream().filter(change -> change.holds(before)).toList()));
+        List<Change> effective = changes.stream()
+                .filter(change -> change.refusal(before.get(change.key())).isEmpty())
+                .toList();
+        group.begin(contents(effective, before), Set.of());
         asking.send("commit", answer -> {
             if (TextClient.isUnknown(answer)) {
                 groups[client] = newGroup(); // the transaction may take effect at any time
             } else {
-                group.end(answer.equals("COMMITTED"));
+                end(group, effective, answer.equals("COMMITTED"));
             }
             rest(client);
         });
     }
 
     private void requireRight(Change change, Map<String, Content> before, String answer) {
-        String right = change.holds(before) ? "STORED" : "NOT_STORED";
-        if (change.content() == null) {
+        String right = change.refusal(before.get(change.key())).orElse("STORED");
+        if (change.verb().equals("delete")) {
             right = before.containsKey(change.key()) ? "DELETED" : "NOT_FOUND";
         }
         if (!answer.equals(right) && !answer.equals(TextClient.LOST) && !answer.startsWith("SERVER_ERROR")) {
