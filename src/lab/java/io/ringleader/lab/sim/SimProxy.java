@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim;
 
 import io.ringleader.config.HostPort;
+import io.ringleader.config.Limits;
 import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
@@ -28,6 +29,8 @@ public final class SimProxy {
     public final HostPort address;
     public final VirtualProcess process;
     public final Proxy proxy;
+    /** The limits for the largest values that this proxy could serve. */
+    public final Limits limits;
 
     final List<HostPort> servers;
     final MachineClock clock;
@@ -74,7 +77,8 @@ public final class SimProxy {
         Loop loop = process.loop("proxy", THREAD_DELAY_NANOS);
         ProxyOptions options = choices.apply(
                 new ProxyOptions(servers, address, passwords, HEAP_BYTES, cluster.options().maxConnections));
-        Network network = process.network(loop, 2 * options.largestLimits().frameMaxBytes());
+        limits = options.largestLimits();
+        Network network = process.network(loop, 2 * limits.frameMaxBytes());
         proxy = new Proxy(
                 options,
                 new ProxyEnvironment(

@@ -14,9 +14,11 @@ import io.ringleader.lab.sim.fault.Trouble;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Judges every answer that any client gets, whatever its workload. Each error must be in the manual, and each answer must
@@ -57,14 +59,20 @@ public final class Answers {
 
     /**
      * @param silent how many commands without an answer come directly before this command
+     * @param transaction null unless the command is between {@code begin} and {@code commit}
      */
-    private record Asked(String command, int silent, long sentMillis) {}
+    private record Asked(String command, int silent, long sentMillis, LargeTransactions.Open transaction) {
+        Asked(String command, int silent, long sentMillis) {
+            this(command, silent, sentMillis, null);
+        }
+    }
 
     private final Scene scene;
     private final SimCluster cluster;
     private final Load load;
     private final IntConsumer onCommand;
     private final Refusals refusals;
+    private final LargeTransactions largeTransactions = new LargeTransactions();
     private long acknowledged;
     private long judgedStrictly;
     private int silentMax;
@@ -164,6 +172,9 @@ public final class Answers {
         private int silent;
         private boolean hasBegunTransaction;
 
+        /** The transaction to which the next command belongs; null if there is none. */
+        private LargeTransactions.Open transaction;
+
         /** A node closes the connection if a command without an answer fails, and after some errors. */
         private boolean mayBeClosed;
 
@@ -181,12 +192,27 @@ public final class Answers {
             silent += countSilent(text);
             mayBeClosed |= silent > 0 && (!isProxy || text.length() > cluster.options().itemMaxBytes);
             hasBegunTransaction |= text.startsWith("begin");
+            weigh(text);
             if (isAnswered) {
-                waiting.add(new Asked(text, silent, cluster.nowMillis()));
+                waiting.add(new Asked(text, silent, cluster.nowMillis(), transaction));
+                transaction = endsTransaction(text) ? null : transaction;
                 silentMax = Math.max(silentMax, silent);
                 silent = 0;
             }
             onCommand.accept(node);
+        }
+
+        private void weigh(String text) {
+            largeTransactions.onSent(text);
+            if (transaction != null) {
+                transaction.add(text);
+            } else if (text.equals("begin\r\n")) {
+                Limits limits = isProxy
+                        ? cluster.proxies().get(node).limits
+                        : cluster.config().limits();
+                transaction = largeTransactions.begin(
+                        node, limits.budgets().openTransactions().commonBytes());
+            }
         }
 
         @Override
@@ -211,6 +237,9 @@ public final class Answers {
                 Asked asked = waiting.isEmpty() ? new Asked("", 0, cluster.nowMillis()) : waiting.peek();
                 throw failure("A connection is closed on an ordinary day", asked, TextClient.LOST);
             }
+            Stream.concat(Stream.of(transaction), waiting.stream().map(Asked::transaction))
+                    .filter(Objects::nonNull)
+                    .forEach(LargeTransactions.Open::end);
             waiting.clear();
         }
 
@@ -229,9 +258,14 @@ public final class Answers {
             String error = answer.startsWith(ERROR, lastLine) ? answer.substring(lastLine + ERROR.length()) : "";
             boolean isPromised = isPromised();
             judgedStrictly += isPromised ? 1 : 0;
+            boolean isInTransaction = asked.transaction != null && !endsTransaction(asked.command);
+            if (asked.transaction != null && !isInTransaction) {
+                asked.transaction.end();
+            }
+            boolean isCrowdedOut = isInTransaction && asked.transaction.mayGet(error);
             if (error.isEmpty()) {
                 acknowledged++;
-            } else if (!asked.command.startsWith("backup") && !isSentToNodes(asked, error)) {
+            } else if (!isCrowdedOut && !asked.command.startsWith("backup") && !isSentToNodes(asked, error)) {
                 mayBeClosed = true;
                 if (!exceedsLimit(asked, error)
                         && (isPromised || !(isUnavailable(asked.command, error) || isReplaced(asked, error)))) {
@@ -317,6 +351,10 @@ public final class Answers {
             return cluster.failure(check + (isProxy ? ": proxy " : ": node ") + node + " answers \"" + brief(answer)
                     + "\" to \"" + brief(asked.command) + "\". Recent troubles: " + troublesOf(asked));
         }
+    }
+
+    private static boolean endsTransaction(String command) {
+        return command.equals("commit\r\n") || command.equals("rollback\r\n");
     }
 
     /** Counts the commands without an answer. A regular expression would be too slow for large values. */
