@@ -83,7 +83,7 @@ final class Attempts {
         lastFinishedNanos = clock.monotonicNanos();
         for (int partition : attempt.partitions) {
             unfinishedIn.get(partition).remove(attempt.id.number());
-            if (!attempt.hasOnePhase() || attempt.failure().isPresent()) {
+            if (attempt.mayLeaveRecords()) {
                 remembering.add(partition);
             }
         }

@@ -392,6 +392,11 @@ final class TwoPhaseCommit implements ResultHandler {
         return partitions.length == 1 && !hasWaited;
     }
 
+    /** After a failure, a single participant may have let the attempt wait without saying so. */
+    boolean mayLeaveRecords() {
+        return !hasOnePhase() || (canWait() && failure.isPresent());
+    }
+
     /** Returns why a participant could not be reached in time; empty if there was no such failure. */
     Optional<String> failure() {
         return failure;
