@@ -22,6 +22,7 @@
                                         [register :as register]
                                         [set :as set]
                                         [transactions :as transactions]
+                                        [transfers :as transfers]
                                         [wr :as wr]]))
 
 (def workloads
@@ -36,6 +37,7 @@
    :registers    transactions/registers
    :set          set/workload
    :transactions transactions/lists
+   :transfers    transfers/workload
    :wr           wr/workload})
 
 (def all-nemeses

@@ -68,7 +68,19 @@
     (catch [:type ::c/unknown] e
       (throw+ (assoc e :type ::c/refused)))))
 
-(defrecord Client [handler shared own node]
+(defn insist
+  "Calls (attempt) again while the outcome is unknown, at most this many more times. A later failure does not end the doubt,
+  because an earlier copy may still take effect."
+  [repeats attempt]
+  (let [kind #(when (vector? (:error %)) (first (:error %)))]
+    (loop [op (attempt), left repeats]
+      (if (and (pos? left) (= :info (:type op)) (= :unknown (kind op)))
+        (let [again (attempt)]
+          (recur (if (or (= :ok (:type again)) (= :strange (kind again))) (assoc again :repeated? true) op)
+                 (dec left)))
+        op))))
+
+(defrecord Client [handler repeats shared own node]
   client/Client
   (open! [this test node]
     (assoc this :node node, :own (atom {})))
@@ -76,10 +88,11 @@
   (setup! [this test])
 
   (invoke! [this test op]
-    (complete op
-              (fn []
-                (let [conn (connection-for! this test (:process op))]
-                  (handler (partial c/ask! conn) op)))))
+    (insist repeats
+            #(complete op
+                       (fn []
+                         (let [conn (connection-for! this test (:process op))]
+                           (handler (partial c/ask! conn) op))))))
 
   (teardown! [this test])
 
@@ -87,6 +100,8 @@
     (run! c/close! (vals @own))))
 
 (defn client
-  "A client that completes operations by (handler ask op). (ask command) sends a command and returns its answer."
-  [handler]
-  (map->Client {:handler handler, :shared (atom {})}))
+  "A client that completes operations by (handler ask op). (ask command) sends a command and returns its answer.
+  With repeats, the client repeats an operation whose outcome is unknown. Such an operation must take effect only once."
+  ([handler] (client handler 0))
+  ([handler repeats]
+   (map->Client {:handler handler, :repeats repeats, :shared (atom {})})))

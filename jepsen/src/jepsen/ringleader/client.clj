@@ -42,7 +42,7 @@
     (case verb
       (:set :add :append) (let [[k v ttl] args] (store k v ttl))
       :cas                (let [[k v id] args] (store k v 0 id))
-      (:gets :incr :decr :delete :touch :gats :stats :check) (apply line (name verb) args)
+      (:gets :incr :decr :delete :touch :gats :stats :check :once) (apply line (name verb) args)
       :transaction        (let [commands (str/join (map encode args))]
                             (str (line "append" "ringleader:transaction" 0 0 (count commands)) commands "\r\n"))
       :flush-all          (line "flush_all"))))

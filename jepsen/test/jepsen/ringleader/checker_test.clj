@@ -4,13 +4,15 @@
             [jepsen [checker :as checker]
                     [history :as h]
                     [store :as store]]
-            [jepsen.ringleader [checker :as rc]
+            [jepsen.ringleader [access :as access]
+                               [checker :as rc]
                                [links :as links]
                                [membership :as membership]
                                [model :as model]]
             [jepsen.ringleader.workload [expiry :as expiry]
                                         [items :as items]
                                         [transactions :as transactions]
+                                        [transfers :as transfers]
                                         [wr :as wr]])
   (:import (java.io File)))
 
@@ -135,6 +137,36 @@
         op  (transactions/handle-bank ask {:f :read})]
     (is (= :ok (:type op)))
     (is (= 105 (reduce + (vals (:value op)))))))
+
+(deftest each-balance-agrees-with-the-answers-to-the-transfers
+  (let [move   {:from 0, :to 1, :amount 5}
+        finds? (fn [outcome balance]
+                 (valid? (transfers/balances)
+                         (history [0 :invoke :transfer move] [0 outcome :transfer move]
+                                  [1 :invoke :read nil] [1 :ok :read {0 (- 100 balance), 1 balance}])))]
+    (is (finds? :ok 5))
+    (is (not (finds? :ok 0)) "lost")
+    (is (not (finds? :fail 5)) "done although it failed")
+    (is (and (finds? :info 0) (finds? :info 5)))
+    (is (not (finds? :info 10)) "doubled")))
+
+(deftest a-transfer-is-refused-only-if-its-account-may-have-too-little
+  (let [refused? (fn [amount]
+                   (let [op {:process 0, :f :transfer, :value {:from 0, :to 1, :amount amount}}]
+                     (valid? (transfers/balances)
+                             (h/history [(assoc op :index 0, :time 0, :type :invoke)
+                                         (assoc op :index 1, :time 1, :type :fail, :error :too-little)]))))]
+    (is (refused? 101))
+    (is (not (refused? 100)))))
+
+(deftest only-a-success-ends-the-doubt-about-a-repeated-transfer
+  (let [outcome (fn [& answers]
+                  (let [left (atom (cons nil answers))]
+                    (:type (access/insist 1 #(first (swap! left rest))))))
+        unknown {:type :info, :error [:unknown "no answer"]}]
+    (is (= :fail (outcome {:type :fail, :error :too-little})))
+    (is (= :ok (outcome unknown {:type :ok})))
+    (is (= :info (outcome unknown {:type :fail, :error :too-little})))))
 
 (deftest an-answer-that-no-node-should-give-is-not-valid
   (let [h #(h/history [{:index 0, :time 0, :process 0, :type :invoke, :f :read}

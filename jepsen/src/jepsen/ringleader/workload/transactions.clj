@@ -102,9 +102,9 @@
 
 (def total 100)
 
-(defn- account [k] (str "account" k))
+(defn account [k] (str "account" k))
 
-(defn- balance
+(defn balance
   "A missing account has the value from the start of the test: the first account has all the money."
   [values k]
   (if-let [value (values (account k))]
