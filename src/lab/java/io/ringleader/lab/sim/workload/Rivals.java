@@ -31,9 +31,6 @@ public final class Rivals extends PausingClients<SimCluster> {
     /** No other workload uses the keys with this number and the next few numbers. */
     private static final int FIRST_KEY = 72;
 
-    /** The two keys of {@link Move#SUM} have this number and the next number. */
-    private static final int FIRST_COUNTER = 98;
-
     /** No run takes this much from a counter, so no {@code decr} may be refused. */
     private static final int COUNTERS_BEGIN = 1_000_000;
 
@@ -148,7 +145,7 @@ public final class Rivals extends PausingClients<SimCluster> {
                 .mapToObj(i -> cluster.keyOf(i % cluster.config().partitions(), FIRST_KEY + i))
                 .toList();
         counters = IntStream.range(0, 2)
-                .mapToObj(i -> cluster.keyOf(i % cluster.config().partitions(), FIRST_COUNTER + i))
+                .mapToObj(i -> cluster.keyOf(i % cluster.config().partitions(), FIRST_OWN_KEY + size() + i))
                 .toList();
         usedKeys = new LinkedHashSet<>(keys);
     }
