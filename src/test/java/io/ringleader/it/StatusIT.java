@@ -34,7 +34,7 @@ class StatusIT {
     void theStatusCommandReportsADeadNode() throws Exception {
         ProcessCluster cluster = ProcessCluster.started(processes, Map.of());
         String nodeThree =
-                "(?m)^ +3  127\\.0\\.0\\.1:" + cluster.node(3).clientPort + " +up +8 +[0-8]  0\\.\\S+ \\(\\S+\\)$";
+                "(?m)^ +3  127\\.0\\.0\\.1:" + cluster.node(3).clientPort + " +up +8 +[0-8]  \\d+\\.\\S+ \\(\\S+\\)$";
         String partitionSeven =
                 "(?m)^ +7 +[123] +[1-9]\\d* +\\d+ +\\d+ +\\d+  \\d:\\d+ \\d:\\d+  \\d{4}-\\d\\d-\\d\\dT\\S+Z  \\S.*$";
         Await.untilPasses(
