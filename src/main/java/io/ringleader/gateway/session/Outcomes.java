@@ -57,6 +57,8 @@ final class Outcomes {
             ByteWriter line = new ByteWriter();
             queue.get(number).reply.writeMistake(sentence, line);
             setReply(number, line.toByteArray());
+        } else {
+            wakeSession.run(); // a closed session releases its memory after its last result
         }
     }
 

@@ -264,6 +264,15 @@ class WaitingTransactionTest {
     }
 
     @Test
+    void aClientThatIsGoneBeforeItsErrorKeepsNoMemory() {
+        send("incr k 1");
+        client.disappears();
+        side.vote(prepares.get(0), Vote.NON_NUMERIC);
+        assertThat(side.services.memory().commands.usedBytes() + side.heldBytes())
+                .isZero();
+    }
+
+    @Test
     void noUpdateIsSentBeforeAllNodesKnowIt() {
         side.coordinator.useQueues(() -> false);
         client.says(Bank.transaction("incr k 1") + "\r\n");
