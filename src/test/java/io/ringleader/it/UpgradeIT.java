@@ -311,7 +311,7 @@ class UpgradeIT {
     private ClientLoad load(String workload, long seed, ProcessProxy... proxies) {
         List<InetSocketAddress> servers = new ArrayList<>(cluster.clientAddresses());
         Stream.of(proxies).map(ProcessProxy::address).forEach(servers::add);
-        return new ClientLoad(workload, servers, PATIENCE, seed);
+        return new ClientLoad(workload, servers, PATIENCE, seed).forMixedReleases();
     }
 
     private void startLoads(ClientLoad... started) {

@@ -21,6 +21,7 @@ public final class ClientLoad implements AutoCloseable {
     private final long seed;
     private final List<Client> clients = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
+    private final RealTarget target;
     private final SideLoad side;
     /** The number of troubles that {@link #newTroubles} has returned. */
     private int troublesSeen;
@@ -39,7 +40,14 @@ public final class ClientLoad implements AutoCloseable {
         this.nodes = nodes;
         this.patience = patience;
         this.seed = seed;
-        side = new SideLoad(work, new RealTarget(nodes, patience, journal), new Random(seed));
+        target = new RealTarget(nodes, patience, journal);
+        side = new SideLoad(work, target, new Random(seed));
+    }
+
+    /** Lets the clients send only what earlier releases know. Call this before {@link #start}. */
+    public ClientLoad forMixedReleases() {
+        target.isMixed = true;
+        return this;
     }
 
     public void start() {
