@@ -18,6 +18,8 @@ final class DrawnSizes implements Marks.Simulator {
 
     private final Map<String, Integer> sizes = new TreeMap<>();
 
+    private final Map<String, Integer> floors = new TreeMap<>();
+
     private final Set<String> smaller = new TreeSet<>();
 
     /** @param planned the sizes that are not drawn here */
@@ -26,6 +28,12 @@ final class DrawnSizes implements Marks.Simulator {
         this.seed = seed;
         this.share = share;
         this.coverage = coverage;
+    }
+
+    /** Lets these sizes be no smaller than the clients of the run need. Call this before the run. */
+    DrawnSizes atLeast(Map<String, Integer> needed) {
+        floors.putAll(needed);
+        return this;
     }
 
     @Override
@@ -43,7 +51,7 @@ final class DrawnSizes implements Marks.Simulator {
                 return usual;
             }
             smaller.add(name);
-            return small;
+            return Math.max(small, floors.getOrDefault(name, 0));
         });
     }
 

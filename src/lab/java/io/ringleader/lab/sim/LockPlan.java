@@ -2,6 +2,7 @@ package io.ringleader.lab.sim;
 
 import io.ringleader.lab.sim.workload.Rivals;
 import io.ringleader.lab.sim.workload.Workload;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
@@ -35,6 +36,15 @@ record LockPlan(
             hasContest = isTimed;
         }
         return new LockPlan(rivals, hasContest, drawWrongClocks(random, plan), crashesWithLocks);
+    }
+
+    /** A contest allows no error, so a gateway needs room for all rivals. A rival may send two copies of a transaction. */
+    Map<String, Integer> neededSizes() {
+        return rivals.filter(any -> hasContest)
+                .map(habits -> Map.of(
+                        "transactions that are unfinished",
+                        2 * (habits.clients() + habits.guests().size())))
+                .orElse(Map.of());
     }
 
     /** The other workloads expect wrong clocks of nodes only in some runs. */
