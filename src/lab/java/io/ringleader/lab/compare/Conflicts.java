@@ -22,7 +22,7 @@ final class Conflicts {
         return candidate instanceof Ringleader ringleader ? ringleader.transactions(stat) : 0;
     }
 
-    /** The percentage of the attempts since then that met a lock, or NaN if there were no attempts. */
+    /** The percentage of the attempts since then that a lock has ended, or NaN without attempts. A mere wait does not count. */
     double percent() throws IOException {
         long tried = count("attempts") - attempts;
         double again = tried - (count("committed") - committed);
