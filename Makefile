@@ -169,6 +169,12 @@ model-check: ## Visit all states of small clusters
 mutants: test-classes ## Break the source in every way listed and show which test notices (ONLY=regex of names; TABLE=1: write the table of mutants and tests)
 	@$(LAB_WITH_TESTS).mutants.Trials --only=$(call typed,ONLY) $(if $(TABLE),--table) --seconds $(or $(SECONDS),0.5)
 
+mutant-rows: ## Add the missing rows to the table of mutants, with only the tests that each mutant names (ONLY=regex: write these rows)
+	@src/lab/bin/one.sh
+	@java -ea -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dringleader.audit=true \
+		-cp "target/one/test-classes:target/one/classes:$$(tr : '\n' <target/one/libraries | grep -v /org/teavm/ | paste -sd:)" \
+		io.ringleader.lab.mutants.NamedRows $(call typed,ONLY)
+
 put-back: build ## Put faults of the past back, and show how soon the simulator notices each (ONLY=regex of names, MINUTES=10 without a find)
 	@$(LAB).mutants.PutBack --only=$(call typed,ONLY) --minutes $(MINUTES) $(ARGS)
 

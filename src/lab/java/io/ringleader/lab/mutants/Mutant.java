@@ -23,7 +23,7 @@ import org.tomlj.TomlTable;
  * @param name describes the change in a few words with hyphens
  * @param breaks the rule that the mutant breaks, with the source of the rule
  * @param edits one or more, in one or more files
- * @param tests the tests that know a fault, such as {@code raft.RaftTest#aLeader...}; empty for possible faults
+ * @param tests the tests that know a fault, such as {@code raft.RaftTest#aLeader...}; may be empty for possible faults
  */
 public record Mutant(String name, String breaks, List<Edit> edits, List<String> tests) {
     private static final Path MUTANTS = Path.of("src/lab/mutants/mutants.toml");
@@ -37,6 +37,10 @@ public record Mutant(String name, String breaks, List<Edit> edits, List<String> 
     /** Returns the faults that Ringleader had, in the order of their list. */
     static List<Mutant> faults() throws IOException {
         return read(FAULTS);
+    }
+
+    static List<Mutant> ofBothLists() throws IOException {
+        return Stream.concat(all().stream(), faults().stream()).toList();
     }
 
     private static List<Mutant> read(Path file) throws IOException {
@@ -58,7 +62,7 @@ public record Mutant(String name, String breaks, List<Edit> edits, List<String> 
 
     /** @throws IllegalArgumentException if there is no such mutant; the message lists the existing ones */
     public static Mutant named(String name) throws IOException {
-        List<Mutant> all = Stream.concat(all().stream(), faults().stream()).toList();
+        List<Mutant> all = ofBothLists();
         return all.stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()

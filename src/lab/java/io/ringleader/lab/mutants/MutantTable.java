@@ -14,10 +14,10 @@ final class MutantTable {
 
     private static final String HEAD = """
             # Written by `make mutants TABLE=1`. The columns: a mutant, how many fast tests reach the code that it changes, how many
-            # of these tests ran with the mutant, and then the tests that noticed it.""";
+            # of these tests ran with the mutant, and then the tests that noticed it. `make mutant-rows` does not count the fast tests: "?".""";
 
     /** @param noticing tests such as {@code raft.RaftTest#aLeader...} */
-    record Row(int reaching, int run, List<String> noticing) {}
+    record Row(String reaching, int run, List<String> noticing) {}
 
     private final Path file;
     private final Map<String, Row> rows = new LinkedHashMap<>();
@@ -28,9 +28,7 @@ final class MutantTable {
             if (!line.startsWith("#")) {
                 List<String> cells = List.of(line.split("\t"));
                 List<String> noticing = cells.subList(3, cells.size());
-                rows.put(
-                        cells.get(0),
-                        new Row(Integer.parseInt(cells.get(1)), Integer.parseInt(cells.get(2)), noticing));
+                rows.put(cells.get(0), new Row(cells.get(1), Integer.parseInt(cells.get(2)), noticing));
             }
         }
     }
@@ -38,6 +36,10 @@ final class MutantTable {
     /** Returns the tests that noticed the mutant with this name, or none if it has no row. */
     List<String> noticing(String mutant) {
         return rows.containsKey(mutant) ? rows.get(mutant).noticing() : List.of();
+    }
+
+    boolean hasRow(Mutant mutant) {
+        return rows.containsKey(mutant.name());
     }
 
     void put(String mutant, Row row) {
@@ -50,7 +52,7 @@ final class MutantTable {
         for (Mutant mutant : mutants) {
             Row row = rows.get(mutant.name());
             if (row != null) {
-                List<String> cells = new ArrayList<>(List.of(mutant.name(), "" + row.reaching(), "" + row.run()));
+                List<String> cells = new ArrayList<>(List.of(mutant.name(), row.reaching(), "" + row.run()));
                 cells.addAll(row.noticing());
                 lines.add(String.join("\t", cells));
             }

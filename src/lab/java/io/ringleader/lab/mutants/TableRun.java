@@ -43,7 +43,7 @@ final class TableRun {
     private boolean isSpoiled;
 
     private TableRun() throws IOException {
-        mutants = Stream.concat(Mutant.all().stream(), Mutant.faults().stream()).toList();
+        mutants = Mutant.ofBothLists();
     }
 
     /** @param args a regular expression that selects mutants, and the seconds of tests for each mutant */
@@ -138,7 +138,9 @@ final class TableRun {
             }
         }
         return new MutantTable.Row(
-                reaching.size(), run, noticing.stream().sorted().toList());
+                Integer.toString(reaching.size()),
+                run,
+                noticing.stream().sorted().toList());
     }
 
     /** Returns how many packages and classes two names have in common at their beginning. */
