@@ -177,7 +177,7 @@ final class PartitionQueue {
      * @param hasChannels whether all nodes accept several batches of writes in flight
      */
     Batch takeNext(boolean hasChannels, Clock clock, RouterSettings settings) {
-        if (write ? !inFlight.isEmpty() && !(hasChannels && mayUseAnotherChannel()) : areReadsBlocked()) {
+        if (write && !inFlight.isEmpty() && !(hasChannels && mayUseAnotherChannel())) {
             return null;
         }
         if (needsFence) {
@@ -210,15 +210,6 @@ final class PartitionQueue {
             }
         }
         return !needsFence && inFlight.size() < ChannelIds.CHANNELS;
-    }
-
-    private boolean areReadsBlocked() {
-        for (Batch batch : inFlight) {
-            if (batch.blocksReads) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private Batch takeUsual(long joiningMaxBytes) {

@@ -16,7 +16,7 @@ final class RoundTrips {
     /** Time for a short garbage collection or a large value. */
     private static final long MARGIN_NANOS = 20 * Clock.NANOS_PER_MILLI;
     /** A healthy replica keeps the read of a locked key for up to this time. */
-    static final long LOCK_NANOS = 60 * Clock.NANOS_PER_MILLI;
+    private static final long LOCK_NANOS = 60 * Clock.NANOS_PER_MILLI;
     /** Each round trip moves the average by an eighth of their difference, as in TCP (RFC 6298). */
     private static final int SMOOTHING = 8;
 

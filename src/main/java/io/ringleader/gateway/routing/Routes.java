@@ -30,7 +30,6 @@ public final class Routes {
     private record Detour(int via, long untilNanos) {}
 
     public final Outages outages;
-    final OvertakenReads overtakenReads = new OvertakenReads();
 
     final int self;
     private Ring ring;
@@ -249,7 +248,6 @@ public final class Routes {
             outages.onLost(node);
         }
         detours.values().removeIf(detour -> detour.via == node);
-        overtakenReads.onLost(node);
     }
 
     void reached(int node) {

@@ -127,8 +127,8 @@ class RouterRoutesTest extends RouterHarness {
         assertThat(side.asked).isEmpty();
     }
 
-    /** Lets the client's read wait for a lock behind a relay, and returns the request that waits. */
-    private Asked awaitLockBehindRelay() {
+    /** Lets the client's read wait for a lock behind a relay. */
+    private void awaitLockBehindRelay() {
         side.router.useChannels(() -> true);
         Asked missed = missTheLeader();
         takeADetourTo(missed.node());
@@ -140,83 +140,19 @@ class RouterRoutesTest extends RouterHarness {
             first = side.next();
         }
         side.respond(BatchResult.ok(first.request().id(), 0, new byte[0]));
-        Asked waiting = side.next();
-        assertThat(waiting.via()).isNotZero();
-        return waiting;
+        assertThat(side.next().via()).isNotZero();
     }
 
-    private void anotherClientReads() {
+    /** Like a relay of release 0.9.0, the test drops the result of a read that a later read has overtaken. */
+    @Test
+    void aReadWhoseResultTheRelayDropsIsRepeatedAfterItsTimeout() {
+        awaitLockBehindRelay();
         side.client().says("get " + side.key(0, 1) + "\r\n");
-    }
-
-    /** Like a relay of release 0.9.0, the test drops the result of the overtaken read. Returns the repeated read. */
-    private Asked overtakeAndDrop() {
-        anotherClientReads();
-        side.answer(side.next(), Result.MISS);
-        side.world.runMillis(80);
-        return side.next();
-    }
-
-    @Test
-    void anOvertakenReadIsRepeatedSoonIfItsRelayDropsTheResult() {
-        Asked waiting = awaitLockBehindRelay();
-        Asked repeated = overtakeAndDrop();
-        assertThat(repeated.via()).isEqualTo(waiting.via());
-        side.answer(repeated, Result.MISS);
-        assertThat(client.heard()).isEqualTo("END\r\n");
-    }
-
-    @Test
-    void noReadOvertakesTheRepetitionOfADroppedRead() {
-        awaitLockBehindRelay();
-        Asked repeated = overtakeAndDrop();
-        anotherClientReads();
-        assertThat(side.asked).isEmpty();
-        side.answer(repeated, Result.MISS);
-        assertThat(side.asked).hasSize(1);
-    }
-
-    @Test
-    void aSlowRepetitionBlocksOtherReadsOnlyAsLongAsALockWould() {
-        awaitLockBehindRelay();
-        overtakeAndDrop();
-        anotherClientReads();
-        side.world.runMillis(70);
-        assertThat(side.asked).hasSize(1);
-    }
-
-    @Test
-    void anOvertakenReadMayWaitForItsLockWithoutARepetition() {
-        awaitLockBehindRelay();
-        anotherClientReads();
-        side.answer(side.next(), Result.MISS);
-        side.world.runMillis(55);
-        assertThat(side.asked).isEmpty();
-    }
-
-    @Test
-    void aSlowRelayedReadIsNotRepeatedUnlessItWasOvertaken() {
-        Asked waiting = awaitLockBehindRelay();
-        anotherClientReads();
-        side.next();
-        side.answer(waiting, Result.MISS);
-        side.world.runMillis(ClientSide.ATTEMPT_MILLIS - 20);
-        assertThat(side.asked).isEmpty();
-    }
-
-    @Test
-    void aRelayThatHasReturnedAnOvertakenReadGetsNoMoreRepetitions() {
-        Asked waiting = awaitLockBehindRelay();
-        overtakeAndDrop();
-        side.answer(waiting, Result.MISS);
-        assertThat(client.heard()).isEqualTo("END\r\n");
-        client.says("get " + key + "\r\n");
-        side.respond(BatchResult.ok(side.next().request().id(), 0, new byte[0]));
-        side.next();
-        anotherClientReads();
         side.answer(side.next(), Result.MISS);
         side.world.runMillis(ClientSide.ATTEMPT_MILLIS - 20);
         assertThat(side.asked).isEmpty();
+        side.answer(awaitNext(), Result.MISS);
+        assertThat(client.heard()).isEqualTo("END\r\n");
     }
 
     @Test
