@@ -147,7 +147,25 @@ class RingChangeTest {
     @Test
     void theNumberOfPartitionsIsFixed() {
         assertThat(problems(ring(2, 8, 3), node(1, 0)))
-                .containsExactly("cluster.partitions is 8, and the cluster has 4: their number is fixed when a cluster"
-                        + " is created.");
+                .containsExactly(
+                        "The file cannot be applied: cluster.partitions is 8, but the cluster has 4. Put the former"
+                                + " number back. Only \"ringleader repartition\" can raise it.");
+    }
+
+    @Test
+    void aFileTurnsPartitionKeysNeitherOnNorOff() {
+        RingRecord next = ring(2, 4, 3);
+        List<NodeReport> nodes = List.of(node(1, 0));
+        assertThat(RingChange.of(BEFORE, next.withPartitionKeys(), nodes).problems())
+                .singleElement()
+                .asString()
+                .contains("has no partition keys", "repartition --partition-keys");
+        assertThat(RingChange.of(BEFORE.withPartitionKeys(), next, nodes).problems())
+                .singleElement()
+                .asString()
+                .contains("write \"partition_keys = true\"");
+        assertThat(RingChange.of(BEFORE.withPartitionKeys(), next.withPartitionKeys(), nodes)
+                        .problems())
+                .isEmpty();
     }
 }

@@ -9,6 +9,7 @@ import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
+import io.ringleader.config.Schema;
 import io.ringleader.gateway.Servers;
 import io.ringleader.it.KeptBytes;
 import io.ringleader.lab.sim.ClusterOptions;
@@ -231,5 +232,25 @@ class ClusterEntryTest {
         assertThatThrownBy(() -> new ClusterEntry(other, 1, disk, RANDOM))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("was written with cluster.partitions = 4, and the configuration says 8");
+    }
+
+    @Test
+    void aFileWithPartitionKeysIsRefusedForDataWithoutThem() throws IOException {
+        MemoryDisk disk = new MemoryDisk(1);
+        start(disk, CLUSTER);
+        assertThatThrownBy(() -> new ClusterEntry(CONFIG.with(Schema.PARTITION_KEYS, true), 1, disk, RANDOM))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContaining("has no partition keys, so remove cluster.partition_keys");
+    }
+
+    @Test
+    void dataWithPartitionKeysOpensOnlyWithThem() throws IOException {
+        MemoryDisk disk = new MemoryDisk(1);
+        start(disk, CLUSTER.with(CLUSTER.record().with(CLUSTER.ring().withPartitionKeys())));
+        assertThatThrownBy(() -> entry(disk))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContaining("write \"partition_keys = true\" under [cluster]");
+        assertThat(new ClusterEntry(CONFIG.with(Schema.PARTITION_KEYS, true), 1, disk, RANDOM).isEntered())
+                .isTrue();
     }
 }
