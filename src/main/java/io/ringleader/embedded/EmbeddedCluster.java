@@ -57,9 +57,10 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** The first failure of a loop of any node; null if there was none. */
     private final AtomicReference<IOException> failure = new AtomicReference<>();
 
-    private EmbeddedCluster(int nodes) throws IOException {
+    private EmbeddedCluster(int nodes, boolean hasPartitionKeys) throws IOException {
         List<Integer> ports = freePorts(2 * nodes);
         StringBuilder text = new StringBuilder(SETTINGS + "[cluster]\nname = \"embedded\"\nreplicas = " + nodes + "\n");
+        text.append("partition_keys = " + hasPartitionKeys + "\n");
         for (int id = 1; id <= nodes; id++) {
             text.append("[[node]]\nid = " + id + "\nclient = \"127.0.0.1:" + ports.get(2 * id - 2)
                     + "\"\npeer = \"127.0.0.1:" + ports.get(2 * id - 1) + "\"\n");
@@ -80,10 +81,19 @@ public final class EmbeddedCluster implements AutoCloseable {
      * @throws IOException if the cluster cannot start. Then nothing is left behind
      */
     public static EmbeddedCluster start(int nodes) throws IOException {
+        return start(nodes, false);
+    }
+
+    /** Like {@link #start(int)}, but with {@code cluster.partition_keys}: keys with the same text in braces share a partition. */
+    public static EmbeddedCluster startWithPartitionKeys(int nodes) throws IOException {
+        return start(nodes, true);
+    }
+
+    private static EmbeddedCluster start(int nodes, boolean hasPartitionKeys) throws IOException {
         if (nodes != 1 && nodes != 3) {
             throw new IllegalArgumentException("An embedded cluster has 1 or 3 nodes, not " + nodes + ".");
         }
-        EmbeddedCluster cluster = new EmbeddedCluster(nodes);
+        EmbeddedCluster cluster = new EmbeddedCluster(nodes, hasPartitionKeys);
         try {
             cluster.threads.run(cluster::startNodes);
             cluster.awaitLeaders();

@@ -13,14 +13,14 @@ import java.util.regex.Pattern;
  * <ol>
  *   <li>{@code stats settings}, whose answer has the name of the cluster. A description of a node has only the cluster's id,
  *       which an operator cannot know before the cluster exists.
- *   <li>{@code proxy 1}. After the node's {@code OK}, both ends send frames.
+ *   <li>{@code proxy 1}, or {@code proxy 2} if the cluster has partition keys. After the node's {@code OK}, both ends send frames.
  * </ol>
  *
  * <p>The proxy logs in only if a node asks for it, because a node without {@code auth_file} would store the password as an item.
  */
 final class Greeting {
     private static final String SETTINGS = "stats settings\r\n";
-    private static final String LINK = "proxy " + LinkCodec.VERSION + "\r\n";
+    private static final String PARTITION_KEYS = "STAT partition_keys yes";
     private static final String NAME = "STAT cluster_name ";
 
     /** The errors that need an operator. All other errors, as of a node that starts or stops, pass by themselves. */
@@ -53,6 +53,7 @@ final class Greeting {
     private String command = SETTINGS;
 
     private Optional<String> name = Optional.empty();
+    private int version = LinkCodec.VERSION;
     private boolean hasLoggedIn;
     private boolean awaitsLogin;
 
@@ -100,13 +101,15 @@ final class Greeting {
     private void onSetting(String line) {
         if (line.startsWith(NAME)) {
             name = Optional.of(line.substring(NAME.length()));
+        } else if (line.equals(PARTITION_KEYS)) {
+            version = LinkCodec.VERSION_WITH_PARTITION_KEYS;
         }
         if (name.isPresent() && !hasWantedName()) {
             listener.onFailed(
                     Failure.STRANGER,
                     "it belongs to the cluster " + name.get() + ", but --cluster is " + wantedName.orElseThrow());
         } else if (!line.startsWith("STAT ")) {
-            command = LINK;
+            command = "proxy " + version + "\r\n";
             listener.send(command);
         }
     }

@@ -49,6 +49,7 @@ class ServeOptionsTest extends CommandHarness {
             memcached;-m;256M                                 | 256
             -m 8192;--extended=modern,track_sizes;-I 5m;-u 11 | 8192
             serve;-m;64;-I;5m;-d;-P;pid                       | 64
+            --partition-keys;-m;32                            | 32
             -vv;-m;1;-m;16                                    | 16
             --memory-limit=2g;-o;no_lru_crawler               | 2048
             """)
@@ -142,5 +143,11 @@ class ServeOptionsTest extends CommandHarness {
     void aWrongOptionGetsOneSentence(String options, String sentence) {
         assertThat(run(("serve " + options + " --print-config").split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(sentence).hasLineCount(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--partition-keys, true", "-m64, false"})
+    void thePrintedFileHasPartitionKeysOnlyOnRequest(String option, boolean hasThem) throws ConfigException {
+        assertThat(printed(option).ringRecord().hasPartitionKeys()).isEqualTo(hasThem);
     }
 }

@@ -97,4 +97,18 @@ class EmbeddedClusterIT {
     void twoNodesAreRefused() {
         assertThatThrownBy(() -> EmbeddedCluster.start(2)).hasMessageContaining("1 or 3 nodes");
     }
+
+    @Test
+    void keysWithOnePartitionKeyFillOnePartition() throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.startWithPartitionKeys(1);
+                SocketClient client = connect(cluster, 1)) {
+            for (int i = 0; i < 10; i++) {
+                assertThat(client.store("set", "order:{17}:" + i, "x")).isEqualTo("STORED");
+            }
+            assertThat(client.stats("raft").entrySet())
+                    .filteredOn(stat ->
+                            stat.getKey().endsWith(":bytes") && !stat.getValue().equals("0"))
+                    .hasSize(1);
+        }
+    }
 }

@@ -39,6 +39,7 @@ public final class ClusterOptions implements Cloneable {
     public boolean oneMachine;
 
     public int partitions = 4;
+    public boolean hasPartitionKeys;
     public int replicas = 3;
     public int virtualNodes = 32;
     public double loadFactor = 1.25;
@@ -261,6 +262,7 @@ public final class ClusterOptions implements Cloneable {
                 .with(Schema.CACHE_PREFIXES, cachePrefixes)
                 .with(Schema.CACHE_KEEP, keptPrefixes)
                 .with(Schema.FLUSH_ONLY_CACHES, flushesOnlyCaches);
+        file = hasPartitionKeys ? file.with(Schema.PARTITION_KEYS, true) : file;
         file = peerSecret.isEmpty() ? file : file.with(Schema.PEER_SECRET, peerSecret.get());
         file = previousPeerSecret.isEmpty() ? file : file.with(Schema.PREVIOUS_SECRET, previousPeerSecret.get());
         file = passwords.isEmpty() ? file : file.with(Schema.AUTH_FILE, "/users");

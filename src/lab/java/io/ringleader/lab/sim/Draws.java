@@ -124,6 +124,7 @@ public final class Draws {
     /** Describes the settings that this class draws. */
     public static String describe(ClusterOptions options) {
         return options.nodes + " nodes, " + options.partitions + " partitions, "
+                + (options.hasPartitionKeys ? "partition keys, " : "")
                 + Math.min(options.nodes, options.replicas) + " replicas, " + options.layout.word() + ", "
                 + options.zones + " zones, "
                 + (options.reluctant.isEmpty() ? "" : options.reluctant + " do not lead, ") + options.loopThreads

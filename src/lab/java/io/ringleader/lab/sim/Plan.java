@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +42,7 @@ final class Plan {
     private static final int COMMAND_BYTES = 1 << 10;
 
     private static final int DISASTER_ONE_IN = 2;
+    private static final int PARTITION_KEYS_ONE_IN = 4;
 
     /** The modes of the long runs take turns, so any range of seeds has the same mixture. */
     private static final List<Mode> LONG_RUNS = List.of(
@@ -170,6 +172,8 @@ final class Plan {
         faultOfDay = victims == NOBODY ? null : OrdinaryDay.drawFault(random, isDayOfProxies());
         proxies = ProxyPlan.draw(random, this);
         locks = LockPlan.draw(random, this);
+        // a generator of its own, so that this draw changes no other draw of a seed
+        cluster.hasPartitionKeys = new SplittableRandom(seed).nextInt(PARTITION_KEYS_ONE_IN) == 0;
     }
 
     private static Mode shortMode(long seed) {

@@ -55,7 +55,7 @@ public class SimCluster implements Target {
     private final LeaseHolders leaseHolders = new LeaseHolders();
     private final VirtualWorld world;
     private final ClusterConfig config;
-    private final PartitionKeys keys;
+    private final KeyFinder keys;
     private final SortedMap<Integer, Machine> machines = new TreeMap<>();
     /** The newest ring in force that any node has reported. */
     private RingRecord ring;
@@ -81,7 +81,7 @@ public class SimCluster implements Target {
         world = new VirtualWorld(seed, 1_000_000_000L);
         world.latency(100_000, 1_000_000);
         config = options.config();
-        keys = new PartitionKeys(config.buildRing());
+        keys = new KeyFinder(config.ringRecord());
         tracing = new Tracing(recorder, world, config, options.nodes + options.spares, seed);
         for (int id = 1; id <= options.nodes + options.spares; id++) {
             MemoryDisk disk = new MemoryDisk(world.random().nextLong());
@@ -625,6 +625,11 @@ public class SimCluster implements Target {
 
     public int partitionOf(String key) {
         return keys.partitionOf(key);
+    }
+
+    @Override
+    public String tag(long number) {
+        return keys.tag(number);
     }
 
     /** Returns a key that belongs to the partition. Each number gives a different key. */

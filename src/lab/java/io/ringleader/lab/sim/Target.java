@@ -35,4 +35,9 @@ public interface Target {
     }
 
     SimulationFailure failure(String what, Throwable cause);
+
+    /** Returns the number as a part of a key. If the cluster has partition keys, odd numbers get braces. */
+    default String tag(long number) {
+        return Long.toString(number);
+    }
 }

@@ -40,8 +40,17 @@ final class LocalCluster {
     /** Difference between the HTTP port and the client port of a node. */
     static final int HTTP_PORT_OFFSET = 2_000;
 
-    /** The options of the user; null for an option that was not given. */
-    record Flags(Integer nodes, Integer basePort, Integer partitions, Integer replicas, Integer zones) {}
+    private static final String OTHER_CLUSTER =
+            " Leave the option out to start that cluster again, or choose another --data for a new cluster.";
+
+    /** The options of the user; null for a number that was not given. */
+    record Flags(
+            Integer nodes,
+            Integer basePort,
+            Integer partitions,
+            Integer replicas,
+            Integer zones,
+            boolean hasPartitionKeys) {}
 
     private final Path directory;
     private ClusterConfig config;
@@ -77,6 +86,9 @@ final class LocalCluster {
         ClusterConfig config = load(file);
         compare(file, "partitions", config.partitions(), flags.partitions);
         compare(file, "base-port", basePort(config), flags.basePort);
+        if (flags.hasPartitionKeys && !config.ringRecord().hasPartitionKeys()) {
+            throw new CommandFailedException(file + " was made without --partition-keys." + OTHER_CLUSTER);
+        }
         Path formerFile = directory.resolve(FORMER_FILE_NAME);
         Optional<ClusterConfig> former = Files.exists(formerFile) ? Optional.of(load(formerFile)) : Optional.empty();
         RingRecord wanted;
@@ -130,8 +142,7 @@ final class LocalCluster {
     private static void compare(Path file, String flag, int inFile, Integer asked) {
         if (asked != null && asked != inFile) {
             throw new CommandFailedException(
-                    "--" + flag + " is " + asked + ", but " + file + " was made with " + inFile
-                            + ". Leave the option out to start that cluster again, or choose another --data for a new cluster.");
+                    "--" + flag + " is " + asked + ", but " + file + " was made with " + inFile + "." + OTHER_CLUSTER);
         }
     }
 
@@ -217,7 +228,7 @@ final class LocalCluster {
         require("replicas", replicas, 1, nodes);
         int zones = flags.zones == null ? 0 : flags.zones;
         require("zones", zones, flags.zones == null ? 0 : 1, nodes);
-        return LocalFile.create(nodes, basePort, partitions, replicas, zones);
+        return LocalFile.create(nodes, basePort, partitions, flags.hasPartitionKeys, replicas, zones);
     }
 
     private static ClusterConfig parse(String text, Path file) {

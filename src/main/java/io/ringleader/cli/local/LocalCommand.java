@@ -50,6 +50,12 @@ public final class LocalCommand implements Callable<Integer> {
             description = "How many partitions (" + ClusterConfig.DEFAULT_PARTITIONS + "); fixed by the first run.")
     private Integer partitions;
 
+    @Option(
+            names = "--partition-keys",
+            description = "Keys with the same text in braces, such as cart:{17} and name:{17}, share a partition;"
+                    + " fixed by the first run.")
+    private boolean hasPartitionKeys;
+
     @Option(names = "--replicas", paramLabel = "N", description = "Copies of each partition (3, or one per node).")
     private Integer replicas;
 
@@ -72,7 +78,8 @@ public final class LocalCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        LocalCluster.Flags flags = new LocalCluster.Flags(nodes, basePort, partitions, replicas, zones);
+        LocalCluster.Flags flags =
+                new LocalCluster.Flags(nodes, basePort, partitions, replicas, zones, hasPartitionKeys);
         LocalCluster cluster = LocalCluster.of(data, flags);
         cluster.requireFreePorts();
         cluster.save();

@@ -20,17 +20,18 @@ final class LocalFile {
     private LocalFile() {}
 
     /** @param zones number of zones; 0 if each node is a zone of its own */
-    static String create(int nodes, int basePort, int partitions, int replicas, int zones) {
-        StringBuilder text = new StringBuilder("""
+    static String create(int nodes, int basePort, int partitions, boolean hasPartitionKeys, int replicas, int zones) {
+        StringBuilder text = new StringBuilder(
+                """
             # A cluster on this machine, written by "ringleader local". Settings that are not in this file have their defaults.
             [cluster]
             name = "local"
             partitions = %d    # fixed: changing it would lose keys
-            replicas = %d
+            %sreplicas = %d
 
             [ring]
             version = 1    # rises with each change of nodes, replicas and zones
-            """.formatted(partitions, replicas));
+            """.formatted(partitions, hasPartitionKeys ? "partition_keys = true\n" : "", replicas));
         for (int id = 1; id <= nodes; id++) {
             text.append(node(id, basePort, zone(id, zones)));
         }

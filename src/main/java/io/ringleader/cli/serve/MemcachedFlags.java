@@ -20,7 +20,7 @@ public final class MemcachedFlags {
     private static final Pattern OF_SERVE =
             Pattern.compile("-[a-gi-zA-UW-Z]|--(port|listen|memory-|conn-limit|max-|unix-|user"
                     + "|daemon|pidfile|auth-file|extended|enable-|disable-|udp-port|threads|napi|verbose|slab-|protocol|lock-memory"
-                    + "|license|data|cache-|flush-only|no-trash|allow-proxies|print-config)");
+                    + "|license|data|cache-|flush-only|no-trash|allow-proxies|partition-keys|print-config)");
 
     /** A flag and its value in one word, as in many files for Kubernetes. */
     private static final Pattern WITH_VALUE = Pattern.compile("(-[a-zA-Z]) +(\\S.*)");

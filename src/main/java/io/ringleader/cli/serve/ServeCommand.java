@@ -10,6 +10,7 @@ import io.ringleader.config.ConfigFile;
 import io.ringleader.config.ConfigProblem;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
 import io.ringleader.loop.Reason;
 import io.ringleader.net.ListenAddress;
@@ -25,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -146,6 +148,7 @@ public final class ServeCommand extends Subcommand {
             refuseFirstFormats(config, self);
             if (file == null) {
                 requireAlone(self.data());
+                requireSamePartitionKeys(self.data());
             }
             NodeConfig listening = self.listeningAsAnnounced(ListenAddress::isOnlyIpv6);
             OptionalLong noted = HeapNote.read(self.data());
@@ -200,14 +203,30 @@ public final class ServeCommand extends Subcommand {
         if (Files.exists(data.resolve("cluster.toml"))) {
             throw new IOException(data + " has the cluster of \"ringleader local\". Choose another --data.");
         }
-        List<Integer> nodes = ClusterFile.read(new FileDisk(data))
-                .filter(found -> found.clusterId() != 0)
-                .map(found -> Cluster.decode(found.ring()).ring().nodeIds())
-                .orElse(List.of());
+        List<Integer> nodes = storedRing(data).map(RingRecord::nodeIds).orElse(List.of());
         if (nodes.size() > 1) {
             throw new IOException(data + " belongs to a cluster of the nodes " + nodes
                     + ". Start the node with --config and --node, or choose another --data.");
         }
+    }
+
+    /** The node would refuse the data by itself, but its message names a setting in a file, and not the option. */
+    private void requireSamePartitionKeys(Path data) throws IOException {
+        if (storedRing(data)
+                .filter(ring -> ring.hasPartitionKeys() != single.hasPartitionKeys)
+                .isPresent()) {
+            throw new IOException(data
+                    + (single.hasPartitionKeys
+                            ? " was written without --partition-keys. Leave the option out, or choose another --data."
+                                    + " Only \"ringleader repartition --partition-keys\" can turn them on for this data."
+                            : " was written with --partition-keys. Add the option, or choose another --data."));
+        }
+    }
+
+    private static Optional<RingRecord> storedRing(Path data) throws IOException {
+        return ClusterFile.read(new FileDisk(data))
+                .filter(found -> found.clusterId() != 0)
+                .map(found -> Cluster.decode(found.ring()).ring());
     }
 
     private static void stopAtOnce(ClusterConfig config, NodeConfig self, String loop, Throwable cause) {

@@ -114,6 +114,12 @@ final class SingleNode {
     boolean allowsProxies;
 
     @Option(
+            names = "--partition-keys",
+            description = "Keys with the same text in braces, such as cart:{17} and name:{17}, share a partition."
+                    + " Give it at the first start and at each later start.")
+    boolean hasPartitionKeys;
+
+    @Option(
             names = {"-Y", "--auth-file"},
             paramLabel = "FILE",
             description = "Clients must log in. Each line of the file has user:password.")
@@ -180,7 +186,7 @@ final class SingleNode {
                 [cluster]
                 name = "main"
                 partitions = %d
-                replicas = 1
+                %sreplicas = 1
                 %s
                 [ring]
                 version = 1
@@ -195,6 +201,7 @@ final class SingleNode {
                 %sdata = %s
                 """,
                 ClusterConfig.DEFAULT_PARTITIONS,
+                hasPartitionKeys ? "partition_keys = true\n" : "",
                 accessLines(),
                 timeoutLines(),
                 limitLines(),

@@ -119,7 +119,10 @@ public final class ProxyLinks implements NodeAdmin.Links, TransactionResolver.Pr
             refuse.accept(
                     "this node accepts no proxies. Restart each node with cluster.allow_proxies = true in its file,"
                             + " or with the option --allow-proxies");
-        } else if (version != LinkCodec.VERSION) {
+        } else if (version == LinkCodec.VERSION && config.get(Schema.PARTITION_KEYS)) {
+            // by the words "allow proxies", older proxies know that this error needs an operator
+            refuse.accept("nodes with partition keys allow proxies only of release 1.0.0 or later. Upgrade this proxy");
+        } else if (version != LinkCodec.VERSION && version != LinkCodec.VERSION_WITH_PARTITION_KEYS) {
             refuse.accept("this node is older than the proxy. Upgrade the nodes first");
         } else if (readiness.isCutOff() || entry.inForce().isEmpty()) {
             lender.onOutage();

@@ -76,6 +76,7 @@ record SettingsStatistics(
         values.put("node_id", self.id());
         values.put("process_id", Long.toHexString(processId));
         values.put("partitions", config.partitions());
+        values.put("partition_keys", yesNo(config.get(Schema.PARTITION_KEYS)));
         values.put("replicas", replicas);
         values.put("item_heap_bytes", config.limits().itemHeapBytes());
         values.put(

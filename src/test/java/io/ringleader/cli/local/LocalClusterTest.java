@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalClusterTest {
-    private static final Flags NO_FLAGS = new Flags(null, null, null, null, null);
+    private static final Flags NO_FLAGS = new Flags(null, null, null, null, null, false);
 
     @TempDir
     Path directory;
@@ -63,9 +63,9 @@ class LocalClusterTest {
 
     @Test
     void laterRunsGoOnWithWhatIsThere() {
-        ClusterConfig first = open(directory, new Flags(5, 20_000, 7, 1, null));
+        ClusterConfig first = open(directory, new Flags(5, 20_000, 7, 1, null, false));
         assertThat(open(directory, NO_FLAGS)).isEqualTo(first);
-        assertThat(open(directory, new Flags(5, 20_000, 7, 1, null))).isEqualTo(first);
+        assertThat(open(directory, new Flags(5, 20_000, 7, 1, null, false))).isEqualTo(first);
         assertThat(first.partitions()).isEqualTo(7);
         assertThat(first.replicas()).isEqualTo(1);
         assertThat(first.nodes()).hasSize(5);
@@ -73,21 +73,21 @@ class LocalClusterTest {
 
     @Test
     void nodesTakeTurnsInZones() {
-        ClusterConfig config = open(directory, new Flags(6, null, null, null, 3));
+        ClusterConfig config = open(directory, new Flags(6, null, null, null, 3, false));
         assertThat(config.nodes())
                 .extracting(node -> node.zone().orElseThrow())
                 .containsExactly("zone-1", "zone-2", "zone-3", "zone-1", "zone-2", "zone-3");
         assertThat(open(directory, NO_FLAGS)).isEqualTo(config);
-        assertThat(open(directory, new Flags(4, null, null, null, 2)).nodes())
+        assertThat(open(directory, new Flags(4, null, null, null, 2, false)).nodes())
                 .extracting(node -> node.zone().orElseThrow())
                 .containsExactly("zone-1", "zone-2", "zone-1", "zone-2");
     }
 
     @Test
     void moreNodesAreWrittenIntoTheFileUnderAHigherVersion() throws IOException {
-        ClusterConfig three = open(directory, new Flags(3, 20_000, null, null, null));
+        ClusterConfig three = open(directory, new Flags(3, 20_000, null, null, null, false));
         found();
-        LocalCluster cluster = saved(directory, new Flags(5, null, null, null, null));
+        LocalCluster cluster = saved(directory, new Flags(5, null, null, null, null, false));
         ClusterConfig five = cluster.config();
         assertThat(five.ringRecord().version()).isEqualTo(2);
         assertThat(five.nodes().subList(0, 3)).isEqualTo(three.nodes());
@@ -109,10 +109,10 @@ class LocalClusterTest {
      */
     @Test
     void aClusterThatWasNeverFoundedKeepsItsFirstVersion() throws IOException {
-        open(directory, new Flags(9, null, null, null, null));
+        open(directory, new Flags(9, null, null, null, null, false));
         Path node = Files.createDirectories(directory.resolve("node1"));
         new ClusterFile(0, 16, 1, false, new byte[0]).write(new FileDisk(node));
-        LocalCluster cluster = saved(directory, new Flags(3, null, null, null, null));
+        LocalCluster cluster = saved(directory, new Flags(3, null, null, null, null, false));
         assertThat(cluster.config().ringRecord().version()).isEqualTo(1);
         assertThat(cluster.nodes()).extracting(NodeConfig::id).containsExactly(1, 2, 3);
         assertThat(cluster.isChanging()).isFalse();
@@ -120,12 +120,12 @@ class LocalClusterTest {
 
     @Test
     void nodesThatLeaveRunUntilTheChangeIsComplete() throws IOException {
-        open(directory, new Flags(5, null, null, null, null));
+        open(directory, new Flags(5, null, null, null, null, false));
         found();
         Path left = Files.createDirectories(directory.resolve("node5"));
         Files.createFile(left.resolve("data"));
-        saved(directory, new Flags(4, null, null, null, null));
-        saved(directory, new Flags(3, null, null, null, null));
+        saved(directory, new Flags(4, null, null, null, null, false));
+        saved(directory, new Flags(3, null, null, null, null, false));
         LocalCluster cluster = saved(directory, NO_FLAGS);
         assertThat(cluster.config().nodes()).hasSize(3);
         assertThat(cluster.leaving()).extracting(NodeConfig::id).containsExactly(4, 5);
@@ -139,13 +139,13 @@ class LocalClusterTest {
 
     @Test
     void replicasFollowTheNumberOfNodesUnlessSomebodyHasChosenThem() {
-        assertThat(open(directory, new Flags(1, null, null, null, null)).replicas())
+        assertThat(open(directory, new Flags(1, null, null, null, null, false)).replicas())
                 .isEqualTo(1);
-        assertThat(open(directory, new Flags(5, null, null, null, null)).replicas())
+        assertThat(open(directory, new Flags(5, null, null, null, null, false)).replicas())
                 .isEqualTo(3);
-        assertThat(open(directory, new Flags(null, null, null, 5, null)).replicas())
+        assertThat(open(directory, new Flags(null, null, null, 5, null, false)).replicas())
                 .isEqualTo(5);
-        assertThat(open(directory, new Flags(4, null, null, null, null)).replicas())
+        assertThat(open(directory, new Flags(4, null, null, null, null, false)).replicas())
                 .isEqualTo(4);
     }
 
@@ -159,7 +159,7 @@ class LocalClusterTest {
                 .replace("replicas = 3", "replicas = 3 # mine")
                 .replace("[[node]]\nid = 2", "[limits]\nitem_max_bytes = 4096\n\n[[node]]\nid = 2");
         Files.writeString(file, text);
-        ClusterConfig changed = open(directory, new Flags(4, null, null, 1, null));
+        ClusterConfig changed = open(directory, new Flags(4, null, null, 1, null, false));
         assertThat(changed.limits().itemMaxBytes()).isEqualTo(4096);
         assertThat(changed.nodes()).hasSize(4);
         assertThat(Files.readString(file)).contains("replicas = 1 # mine", "[ring]\nversion = 2\n");
@@ -169,20 +169,21 @@ class LocalClusterTest {
     void flagsThatContradictTheFileAreRefused() {
         open(directory, NO_FLAGS);
         assertRefused(
-                new Flags(null, 11311, null, null, null),
+                new Flags(null, 11311, null, null, null, false),
                 "--base-port is 11311, but " + directory + "/cluster.toml was made with 11211.");
-        assertRefused(new Flags(null, null, 65, null, null), "--partitions is 65, but");
-        assertRefused(new Flags(null, null, null, 4, null), "--replicas is 4 but must be 1 to 3.");
+        assertRefused(new Flags(null, null, 65, null, null, false), "--partitions is 65, but");
+        assertRefused(new Flags(null, null, null, 4, null, false), "--replicas is 4 but must be 1 to 3.");
     }
 
     @Test
     void flagsOutOfRangeWriteNothing() {
-        assertRefused(new Flags(0, null, null, null, null), "--nodes is 0 but must be 1 to 99.");
-        assertRefused(new Flags(3, 63_534, null, null, null), "--base-port is 63534 but must be 1 to 63533.");
-        assertRefused(new Flags(3, null, null, 4, null), "--replicas is 4 but must be 1 to 3.");
+        assertRefused(new Flags(0, null, null, null, null, false), "--nodes is 0 but must be 1 to 99.");
+        assertRefused(new Flags(3, 63_534, null, null, null, false), "--base-port is 63534 but must be 1 to 63533.");
+        assertRefused(new Flags(3, null, null, 4, null, false), "--replicas is 4 but must be 1 to 3.");
         assertRefused(
-                new Flags(null, null, 5_000, null, null), "5000 is out of range. Use a whole number from 1 to 4096.");
-        assertRefused(new Flags(3, null, null, null, 4), "--zones is 4 but must be 1 to 3.");
+                new Flags(null, null, 5_000, null, null, false),
+                "5000 is out of range. Use a whole number from 1 to 4096.");
+        assertRefused(new Flags(3, null, null, null, 4, false), "--zones is 4 but must be 1 to 3.");
         assertThat(directory).isEmptyDirectory();
     }
 
@@ -203,7 +204,7 @@ class LocalClusterTest {
     @Test
     void aPortThatIsTakenIsNamed() throws IOException {
         int base = Ports.freeRow(2, LocalCluster.PEER_PORT_OFFSET);
-        LocalCluster cluster = LocalCluster.of(directory, new Flags(2, base, null, null, null));
+        LocalCluster cluster = LocalCluster.of(directory, new Flags(2, base, null, null, null, false));
         cluster.requireFreePorts();
         int taken = base + 1 + LocalCluster.PEER_PORT_OFFSET;
         try (ServerSocket socket = new ServerSocket(taken, 1, InetAddress.getLoopbackAddress())) {
@@ -218,7 +219,7 @@ class LocalClusterTest {
     @Test
     void nobodyCanConnectWhileThePortsAreChecked() {
         int base = Ports.freeRow(1, LocalCluster.PEER_PORT_OFFSET);
-        LocalCluster cluster = LocalCluster.of(directory, new Flags(1, base, null, null, null));
+        LocalCluster cluster = LocalCluster.of(directory, new Flags(1, base, null, null, null, false));
         CompletableFuture<Void> checks =
                 CompletableFuture.runAsync(() -> IntStream.range(0, 1_000).forEach(i -> cluster.requireFreePorts()));
         while (!checks.isDone()) {
@@ -233,17 +234,30 @@ class LocalClusterTest {
         assertThat(directory).isEmptyDirectory();
 
         ClusterConfig three = open(directory, NO_FLAGS);
-        LocalCluster.of(directory, new Flags(1, null, null, null, null));
+        LocalCluster.of(directory, new Flags(1, null, null, null, null, false));
         assertThat(open(directory, NO_FLAGS)).isEqualTo(three);
     }
 
     @Test
     void aNodeWhosePortsWouldBeTooHighIsRefused() {
-        open(directory, new Flags(1, 63_535, null, null, null));
-        assertRefused(new Flags(2, null, null, null, null), "node 2 would need port 65536");
+        open(directory, new Flags(1, 63_535, null, null, null, false));
+        assertRefused(new Flags(2, null, null, null, null, false), "node 2 would need port 65536");
     }
 
     private void assertRefused(Flags flags, String message) {
         assertFails(() -> open(directory, flags), CommandFailedException.class, message);
+    }
+
+    @Test
+    void partitionKeysStayWhenTheClusterGrows() {
+        open(directory, new Flags(3, null, null, null, null, true));
+        ClusterConfig grown = open(directory, new Flags(4, null, null, null, null, false));
+        assertThat(grown.ringRecord().hasPartitionKeys()).isTrue();
+    }
+
+    @Test
+    void onlyTheFirstRunCanAskForPartitionKeys() {
+        open(directory, NO_FLAGS);
+        assertRefused(new Flags(null, null, null, null, null, true), "was made without --partition-keys");
     }
 }

@@ -1,5 +1,7 @@
 package io.ringleader.lab.sim.workload;
 
+import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.workload.Key.Sequel;
 import io.ringleader.lab.sim.workload.Key.Use;
 import io.ringleader.ring.Ring;
@@ -21,10 +23,14 @@ final class Keys {
 
     private final Iterator<String> twins;
     private final Random random;
+    private final boolean hasPartitionKeys;
     private final Key[] inUse;
     private final List<Key> all = new ArrayList<>();
 
-    Keys(Random random, Ring ring, int partitions, int count) {
+    Keys(Random random, RingRecord record, int count) {
+        Ring ring = record.ring();
+        int partitions = record.partitions();
+        hasPartitionKeys = record.hasPartitionKeys();
         this.random = random;
         twins = List.of(TWINS.split(" ")).listIterator(random.nextInt(3) == 0 ? 0 : 8);
         inUse = new Key[Math.max(partitions, count)];
@@ -57,6 +63,7 @@ final class Keys {
             return twins.next();
         }
         StringBuilder name = new StringBuilder("k" + all.size());
+        int numbered = name.length();
         boolean plain = random.nextBoolean();
         int length = random.nextInt(12) == 0 ? NAME_MAX_BYTES : name.length() + 1 + random.nextInt(12);
         while (name.length() < length) {
@@ -64,6 +71,11 @@ final class Keys {
             if (plain || c < 0x7f || c > 0xa0) {
                 name.append((char) c);
             }
+        }
+        if (hasPartitionKeys && length > numbered + 3) {
+            // Braces replace random characters. They may be empty, or one of them may be missing.
+            String braces = Draws.pick(random, "{a}", "{a}", "{b}", "{}", "{", "}{");
+            name.replace(length - braces.length(), length, braces);
         }
         return name.toString();
     }

@@ -55,7 +55,7 @@ public final class MixedWorkload implements Clients {
         this.coverage = coverage;
         random = new Random(cluster.world().random().nextLong());
         draw = new Draw(random, mix, () -> MachineClock.WALL_ORIGIN_MILLIS + cluster.nowMillis());
-        keys = new Keys(random, cluster.config().buildRing(), cluster.config().partitions(), mix.keys());
+        keys = new Keys(random, cluster.config().ringRecord(), mix.keys());
         requests = new Requests(draw, keys);
         binary = new BinaryRequests(draw);
         journal = new Journal(cluster.world(), coverage, ears);

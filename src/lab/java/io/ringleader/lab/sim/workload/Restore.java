@@ -43,6 +43,7 @@ final class Restore {
             other.memoryBytes = 1 << 30;
             other.itemHeapBytes = 0;
             other.partitions = 1 + options.partitions % 3;
+            other.hasPartitionKeys = seed % 2 == 0;
             other.nodes = Math.min(options.nodes, 3);
             other.layout = Layout.SPREAD;
             other.lookUpMillis = 0;

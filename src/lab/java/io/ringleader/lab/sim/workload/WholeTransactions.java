@@ -82,7 +82,7 @@ final class WholeTransactions extends PausingClients<Target> implements Backups.
     }
 
     private KeyGroup newGroup() {
-        String prefix = "whole" + ++lastNumber + ".";
+        String prefix = "whole" + cluster.tag(++lastNumber) + ".";
         return new KeyGroup(List.of(prefix + "a", prefix + "b", prefix + "c", prefix + "d"));
     }
 
@@ -185,7 +185,10 @@ final class WholeTransactions extends PausingClients<Target> implements Backups.
         List<Change> changes = changes(group, true);
         List<String> refusals = new ArrayList<>();
         Set<String> needed = new HashSet<>();
-        StringBuilder value = new StringBuilder("once whole" + ++lastNumber + " " + NAME_SECONDS + "\r\n");
+        // if the keys have a partition key, every other name has it, too
+        String first = group.keys().get(0);
+        String name = (++lastNumber % 2 == 0 && first.contains("{") ? first : "whole") + lastNumber;
+        StringBuilder value = new StringBuilder("once " + name + " " + NAME_SECONDS + "\r\n");
         for (Change change : changes) {
             String key = change.key();
             String lines = change.text() + "\r\n";

@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim;
 
+import io.ringleader.config.RingRecord;
 import io.ringleader.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -8,15 +9,22 @@ import java.util.List;
 import java.util.Map;
 
 /** Finds keys that belong to a given partition. */
-final class PartitionKeys {
+final class KeyFinder {
     private final Ring ring;
+    private final boolean hasPartitionKeys;
     /** For each partition, the first of the keys "key0", "key1" and so on that belong to it. */
     private final Map<Integer, List<String>> keysOf = new HashMap<>();
 
     private int count;
 
-    PartitionKeys(Ring ring) {
-        this.ring = ring;
+    KeyFinder(RingRecord record) {
+        ring = record.ring();
+        hasPartitionKeys = record.hasPartitionKeys();
+    }
+
+    /** See {@link Target#tag}. */
+    String tag(long number) {
+        return hasPartitionKeys && number % 2 == 1 ? "{" + number + "}" : Long.toString(number);
     }
 
     int partitionOf(String key) {
@@ -26,7 +34,7 @@ final class PartitionKeys {
     String keyOf(int partition, int number) {
         List<String> found = keysOf.computeIfAbsent(partition, first -> new ArrayList<>());
         while (found.size() <= number) {
-            String key = "key" + count++;
+            String key = "key" + tag(count++);
             keysOf.computeIfAbsent(partitionOf(key), first -> new ArrayList<>()).add(key);
         }
         return found.get(number);
