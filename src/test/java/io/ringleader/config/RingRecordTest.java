@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
@@ -149,5 +150,29 @@ class RingRecordTest {
                         new HostPort("10.0.0." + i, 12211),
                         Optional.of(zones.get(i)).filter(zone -> !zone.isEmpty())))
                 .toList());
+    }
+
+    @Test
+    void theFormatsWithPartitionKeysNeverChange() {
+        RingRecord spread = new RingRecord(258, 16, 1, 128, 1.25, List.of(member(5))).withPartitionKeys();
+        Map.of(
+                        "ring with partition keys",
+                        spread,
+                        "ring with partition keys and copysets",
+                        spread.withLayout(Layout.COPYSETS))
+                .forEach((name, ring) -> {
+                    KeptBytes.assertKept(name, ring.encode());
+                    assertThat(ClusterRecord.decode(KeptBytes.of(name)).ring()).isEqualTo(ring);
+                });
+    }
+
+    /** Nodes of different releases compare this text. */
+    @Test
+    void partitionKeysGoFromThePrintedFileIntoTheHandshake() throws ConfigException {
+        String text = THREE.withPartitionKeys().toToml(Settings.NONE.with(Schema.NAME, "shop"));
+        assertThat(ConfigFile.parse(text, Path.of("shop.toml")).agreement(true))
+                .containsEntry(
+                        "cluster.partitions",
+                        "16 with partition keys (all nodes need partition_keys = true, and release 1.0.0 or later)");
     }
 }

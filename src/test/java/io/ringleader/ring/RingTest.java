@@ -1,6 +1,7 @@
 package io.ringleader.ring;
 
 import static io.ringleader.Failures.assertFails;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -8,8 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RingTest {
+    private static final Ring WIDE = Ring.build(List.of(1), Ring.MAX_PARTITIONS, 1, 1, 1);
+
     /**
      * These tables say which nodes have which partitions. If a change breaks this test, nodes would look for existing
      * data in the wrong place.
@@ -114,5 +119,39 @@ class RingTest {
         }
         byte[] bytes = all.toString().getBytes(StandardCharsets.US_ASCII);
         return String.format("%016X", Hashing.xxHash64(bytes, 0, bytes.length, 0));
+    }
+
+    /** Existing data depends on these rules. */
+    @ParameterizedTest
+    @CsvSource({
+        "cart:{17}, 17",
+        "{17}, 17",
+        "a{17}b{18}, 17",
+        "}{17}, 17",
+        "{{17}}, {17",
+        "\377{\200\375}, \200\375",
+        "{}1, ''",
+        "{}{17}, ''",
+        "{1, ''",
+        "1}{, ''",
+        "1}, ''",
+        "17, ''"
+    })
+    void onlyTheBytesInTheFirstBracesChooseThePartition(String key, String partitionKey) {
+        assertThat(Ring.partitionKey(key.getBytes(ISO_8859_1)))
+                .asString(ISO_8859_1)
+                .isEqualTo(partitionKey);
+        assertThat(partitionAmidBraces(WIDE.withPartitionKeys().ledTogether(), key))
+                .isEqualTo(partitionAmidBraces(WIDE, partitionKey.isEmpty() ? key : partitionKey));
+    }
+
+    @Test
+    void withoutPartitionKeysBracesMeanNothing() {
+        assertThat(partitionAmidBraces(WIDE, "cart:{17}")).isNotEqualTo(partitionAmidBraces(WIDE, "name:{17}"));
+    }
+
+    /** The buffer has braces before and behind the key, which must not count. */
+    private static int partitionAmidBraces(Ring ring, String key) {
+        return ring.partitionOf(("{x" + key + "y}{z}").getBytes(ISO_8859_1), 2, key.length());
     }
 }

@@ -20,6 +20,8 @@ final class ProxiedCluster extends ZonedCluster {
 
     private final boolean hasZones;
 
+    private boolean hasPartitionKeys;
+
     /** Null unless there is exactly one proxy, which also listens here. */
     UnixDomainSocketAddress socket;
 
@@ -44,6 +46,12 @@ final class ProxiedCluster extends ZonedCluster {
         return new ProxiedCluster(name, NODES, true, program);
     }
 
+    /** Call this before the start. Releases before 1.0.0 refuse the setting. */
+    ProxiedCluster withPartitionKeys() {
+        hasPartitionKeys = true;
+        return this;
+    }
+
     static ProxiedCluster withHaproxy() {
         return new ProxiedCluster("HAProxy", 0, false, Ringleader.PROGRAM);
     }
@@ -60,7 +68,8 @@ final class ProxiedCluster extends ZonedCluster {
 
     @Override
     ClusterSetup newSetup() {
-        return super.newSetup().with("cluster.allow_proxies", proxies > 0);
+        ClusterSetup setup = super.newSetup().with("cluster.allow_proxies", proxies > 0);
+        return hasPartitionKeys ? setup.with("cluster.partition_keys", true) : setup;
     }
 
     @Override

@@ -41,10 +41,10 @@ final class TransferLoad {
     private final Histogram latencies = new SynchronizedHistogram(3);
     private final AtomicLong finishedInTime = new AtomicLong();
 
-    TransferLoad(Connector connector, int accounts, LongSupplier nanoClock) {
+    TransferLoad(Connector connector, String keyPrefix, int accounts, LongSupplier nanoClock) {
         this.connector = connector;
         this.nanoClock = nanoClock;
-        keys = IntStream.range(0, accounts).mapToObj(i -> "account" + i).toList();
+        keys = IntStream.range(0, accounts).mapToObj(i -> keyPrefix + i).toList();
     }
 
     /** @throws IOException if a client gets an error, or if a balance is wrong */

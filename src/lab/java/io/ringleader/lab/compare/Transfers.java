@@ -21,9 +21,15 @@ final class Transfers {
     private static final int CLIENTS = 12;
     private static final int MANY = 1_000;
     private static final int FEW = 4;
+    /** The braces have a meaning only for this build. */
+    private static final String TOGETHER = "{17}account";
 
     /** @param counts whether this build uses decr and incr. The other systems read first in any case */
-    private record Traffic(String name, long linkNanos, int accounts, boolean counts) {
+    private record Traffic(String name, long linkNanos, int accounts, boolean counts, String keyPrefix) {
+        Traffic(String name, long linkNanos, int accounts, boolean counts) {
+            this(name, linkNanos, accounts, counts, "account");
+        }
+
         Row rate() {
             return new Row(PREFIX + name, "per second", true);
         }
@@ -45,7 +51,9 @@ final class Transfers {
             new Traffic("10 ms links, 1,000 accounts", FAR_LINK_NANOS, MANY, false),
             new Traffic("10 ms links, 1,000 accounts, incr", FAR_LINK_NANOS, MANY, true),
             new Traffic("10 ms links, 4 accounts", FAR_LINK_NANOS, FEW, false),
-            new Traffic("10 ms links, 4 accounts, incr", FAR_LINK_NANOS, FEW, true));
+            new Traffic("10 ms links, 4 accounts, incr", FAR_LINK_NANOS, FEW, true),
+            new Traffic("10 ms links, 4 accounts, one partition key", FAR_LINK_NANOS, FEW, false, TOGETHER),
+            new Traffic("10 ms links, 4 accounts, one partition key, incr", FAR_LINK_NANOS, FEW, true, TOGETHER));
 
     static final List<Row> ROWS =
             LOADS.stream().flatMap(traffic -> traffic.rows().stream()).toList();
@@ -64,7 +72,7 @@ final class Transfers {
         this.seconds = seconds;
         this.turns = turns;
         rows = ROWS.stream().filter(selected::contains).toList();
-        systems.add(ProxiedCluster.withProxyInEachZone());
+        systems.add(ProxiedCluster.withProxyInEachZone().withPartitionKeys());
         for (String program : oldPrograms) {
             if (Candidate.output(program, "proxy", "--help").contains("--zone")) {
                 systems.add(ProxiedCluster.withProxyInEachZone("old " + (oldPrograms.indexOf(program) + 1), program));
@@ -123,7 +131,8 @@ final class Transfers {
         int accounts = traffic.accounts;
         boolean counts = traffic.counts && system.equals(systems.get(0));
         try {
-            return new TransferLoad(client -> connect(system, client, counts), accounts, System::nanoTime)
+            return new TransferLoad(
+                            client -> connect(system, client, counts), traffic.keyPrefix, accounts, System::nanoTime)
                     .run(CLIENTS, seed, Turns.LEAD_IN_SECONDS, forSeconds);
         } catch (IOException e) {
             throw new IOException(system.name + ", " + accounts + " accounts: " + e.getMessage(), e);

@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -311,6 +312,7 @@ public final class ClusterReport {
         }
         adviseOnLeaderless(out, fileName);
         recovery.onFormerMembers().ifPresent(out::println);
+        largePartition(out);
         damage(out);
         trash(out, NodeReport::keepsFlushed, "the items from before a flush_all");
         trash(out, NodeReport::keepsRemoved, "removed or replaced replicas");
@@ -319,6 +321,30 @@ public final class ClusterReport {
             out.println("The trash takes up to " + (trashBytes + MIB - 1) / MIB + " MiB on a node");
         }
         proxies(out);
+    }
+
+    /**
+     * Names the largest partition if it has more than twice the average size, and more than a tenth of a node's memory.
+     * Only partitions of the nodes that have answered count.
+     */
+    private void largePartition(PrintWriter out) {
+        long[] bytes = Moves.partitionBytes(partitions.size(), nodes);
+        long sum = Arrays.stream(bytes).sum();
+        long known = IntStream.range(0, bytes.length)
+                .filter(partition -> nodes.stream().anyMatch(node -> node.hasReplica(partition)))
+                .count();
+        int largest =
+                IntStream.range(0, bytes.length).reduce(0, (one, other) -> bytes[other] > bytes[one] ? other : one);
+        boolean fillsANode =
+                nodes.stream().anyMatch(node -> node.hasReplica(largest) && 10 * bytes[largest] > node.memoryBytes());
+        if (fillsANode && bytes[largest] * known > 2 * sum) {
+            boolean hasPartitionKeys = NodeReport.ringOf(nodes)
+                    .filter(RingRecord::hasPartitionKeys)
+                    .isPresent();
+            out.println("Partition " + largest + " has " + 100 * bytes[largest] / sum + " % of the data of " + known
+                    + " partitions, so its nodes are full early. \"ringleader keys"
+                    + (hasPartitionKeys ? " --by partition-key" : "") + "\" shows which keys take the memory");
+        }
     }
 
     /** Prints a line and not a column, because programs read the table of nodes. Prints nothing if no node has a proxy. */

@@ -1,6 +1,5 @@
 package io.ringleader.cli.admin;
 
-import io.ringleader.config.HeapLimits;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.RingRecord.Member;
 import io.ringleader.ring.Ring;
@@ -26,6 +25,9 @@ final class UsableMemory {
         List<String> lines = new ArrayList<>();
         lines.add("With equal nodes, this ring can use " + percent + " % of their memory for items."
                 + (percent < 100 ? " The fullest node sets the limit, and keeps room to copy a partition." : ""));
+        if (record.hasPartitionKeys()) {
+            lines.add("This share assumes equal partitions. A partition key with much data lowers it.");
+        }
         List<Integer> empty = ring.nodes().stream()
                 .filter(node -> ring.replicaCount(node) == 0)
                 .toList();
@@ -44,13 +46,9 @@ final class UsableMemory {
         return lines;
     }
 
-    /**
-     * Returns the share that is in use when the fullest node is full. This node needs room for one more partition, because
-     * a snapshot may keep old versions of all its items. The reserve of {@link HeapLimits#LOG_SHARE} counts towards this room.
-     */
+    /** Returns the share that is in use when the fullest node is full. */
     static long percent(Ring ring) {
-        int most = mostReplicas(ring);
-        double ofFullestNode = Math.min(1, (1 + 1.0 / HeapLimits.LOG_SHARE) * most / (most + 1));
+        double ofFullestNode = new NodeLoad(mostReplicas(ring), 1).fillableShare();
         return Math.round(100 * ofFullestNode / ring.replicaImbalance());
     }
 

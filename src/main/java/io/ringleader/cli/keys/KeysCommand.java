@@ -7,6 +7,7 @@ import io.ringleader.config.ConfigException;
 import io.ringleader.store.KeyRecord;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -24,6 +25,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 public final class KeysCommand extends Subcommand {
     private static final int PRINTED_CHARS = 32 << 10;
+    private static final String BY_PREFIX = "prefix";
+    private static final String BY_PARTITION_KEY = "partition-key";
 
     @Mixin
     private ClusterOption cluster;
@@ -36,16 +39,28 @@ public final class KeysCommand extends Subcommand {
     private String prefix;
 
     @Option(
+            names = "--by",
+            paramLabel = "WHAT",
+            description = "Count by prefix (the default), or by partition-key, which is the text in braces.")
+    private String by;
+
+    @Option(
             names = "--top",
             paramLabel = "N",
             defaultValue = "30",
-            description = "Show at most this many prefixes (${DEFAULT-VALUE}).")
+            description = "Show at most this many rows (${DEFAULT-VALUE}).")
     private int top;
 
     @Override
     public Integer call() throws ConfigException, InterruptedException {
         if (top < 1 || top > 10_000) {
             throw wrongArguments("--top is " + top + " but must be 1 to 10000.");
+        }
+        if (by != null && !by.equals(BY_PREFIX) && !by.equals(BY_PARTITION_KEY)) {
+            throw wrongArguments("--by is " + by + " but must be prefix or partition-key.");
+        }
+        if (by != null && prefix != null) {
+            throw wrongArguments("--prefix lists keys, and --by counts them. Give only one of these options.");
         }
         try (KeyList keys = KeyList.fetch(cluster.members(), KeyText.parse(prefix == null ? "" : prefix), err())) {
             if (prefix == null) {
@@ -60,9 +75,14 @@ public final class KeysCommand extends Subcommand {
     }
 
     private void summarize(KeyList keys) {
-        TextTable table = new TextTable(Set.of(0), "prefix", "items", "bytes", "never expire");
+        boolean isByPartitionKey = BY_PARTITION_KEY.equals(by);
+        List<Prefixes.Row> rows = isByPartitionKey
+                ? Prefixes.largestPartitionKeys(keys, keys.totals(), top)
+                : Prefixes.largest(keys, keys.totals(), top);
+        TextTable table = new TextTable(
+                Set.of(0), isByPartitionKey ? "partition key" : "prefix", "items", "bytes", "never expire");
         Totals other = keys.totals();
-        for (Prefixes.Row row : Prefixes.largest(keys, keys.totals(), top)) {
+        for (Prefixes.Row row : rows) {
             addRow(table, "  ".repeat(row.depth()) + KeyText.of(row.prefix()), row.totals());
             other = row.depth() == 0 ? other.minus(row.totals()) : other;
         }

@@ -1,5 +1,6 @@
 package io.ringleader.cli.keys;
 
+import io.ringleader.ring.Ring;
 import io.ringleader.store.KeyRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -7,9 +8,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
- * Finds the prefixes whose keys take the most memory. A prefix ends with a separator, such as a colon.
+ * Finds the prefixes whose keys take the most memory. A prefix ends with a separator, such as a colon. To find the
+ * largest partition keys, this class treats the partition key of a key as its only prefix.
  *
  * <p>There may be as many prefixes as keys, as in {@code user:17:name}. So a first pass over the keys chooses a limited
  * number of candidates, and a second pass counts them exactly.
@@ -48,49 +51,73 @@ final class Prefixes {
     private final Candidate root = new Candidate("");
     private int candidates;
 
-    private Prefixes() {}
+    /** Returns the prefixes of a key, the shortest first. */
+    private final Function<byte[], List<String>> prefixesOf;
+
+    private Prefixes(Function<byte[], List<String>> prefixesOf) {
+        this.prefixesOf = prefixesOf;
+    }
 
     /** Returns the rows of at most {@code most} prefixes. Each row is followed by the rows of its longer prefixes. */
     static List<Row> largest(Iterable<KeyRecord> keys, Totals all, int most) {
-        Prefixes prefixes = new Prefixes();
+        return new Prefixes(Prefixes::upToSeparators).rows(keys, all, most);
+    }
+
+    /** Returns the rows of at most {@code most} partition keys, each with its braces. */
+    static List<Row> largestPartitionKeys(Iterable<KeyRecord> keys, Totals all, int most) {
+        return new Prefixes(Prefixes::partitionKey).rows(keys, all, most);
+    }
+
+    private static List<String> upToSeparators(byte[] key) {
+        List<String> found = new ArrayList<>();
+        for (int i = 0; i < key.length && found.size() < DEPTH_MAX; i++) {
+            if (SEPARATORS.indexOf(key[i]) >= 0) {
+                found.add(new String(key, 0, i + 1, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return found;
+    }
+
+    private static List<String> partitionKey(byte[] key) {
+        byte[] found = Ring.partitionKey(key);
+        return found.length == 0 ? List.of() : List.of("{" + new String(found, StandardCharsets.ISO_8859_1) + "}");
+    }
+
+    private List<Row> rows(Iterable<KeyRecord> keys, Totals all, int most) {
         long strideBytes = Math.max(1, all.bytes() / SAMPLES);
         long bytes = 0;
         for (KeyRecord key : keys) {
             boolean isSample = (bytes + key.sizeBytes()) / strideBytes > bytes / strideBytes;
             bytes += key.sizeBytes();
-            if (isSample || prefixes.candidates < FIRST_CANDIDATES) {
-                prefixes.candidatesOf(key, true);
+            if (isSample || candidates < FIRST_CANDIDATES) {
+                candidatesOf(key, true);
             }
         }
         for (KeyRecord key : keys) {
-            prefixes.candidatesOf(key, false).forEach(candidate -> candidate.totals = candidate.totals.plus(key));
+            candidatesOf(key, false).forEach(candidate -> candidate.totals = candidate.totals.plus(key));
         }
-        prefixes.root.totals = all;
+        root.totals = all;
         List<Candidate> shown = new ArrayList<>();
-        prefixes.collect(prefixes.root, shown);
+        collect(root, shown);
         shown.sort(LARGEST_FIRST);
         List<Row> rows = new ArrayList<>();
-        prefixes.addRows(prefixes.root, 0, shown.subList(0, Math.min(most, shown.size())), rows);
+        addRows(root, 0, shown.subList(0, Math.min(most, shown.size())), rows);
         return rows;
     }
 
     /** @param adds whether to make all prefixes of the key candidates */
     private List<Candidate> candidatesOf(KeyRecord record, boolean adds) {
-        String key = new String(record.key(), StandardCharsets.ISO_8859_1);
         List<Candidate> found = new ArrayList<>();
         Candidate last = root;
-        for (int i = 0; i < key.length() && found.size() < DEPTH_MAX; i++) {
-            if (SEPARATORS.indexOf(key.charAt(i)) >= 0) {
-                String prefix = key.substring(0, i + 1);
-                if (adds && last.longer.putIfAbsent(prefix, new Candidate(prefix)) == null) {
-                    candidates++;
-                }
-                last = last.longer.get(prefix);
-                if (last == null) {
-                    break;
-                }
-                found.add(last);
+        for (String prefix : prefixesOf.apply(record.key())) {
+            if (adds && last.longer.putIfAbsent(prefix, new Candidate(prefix)) == null) {
+                candidates++;
             }
+            last = last.longer.get(prefix);
+            if (last == null) {
+                break;
+            }
+            found.add(last);
         }
         return found;
     }

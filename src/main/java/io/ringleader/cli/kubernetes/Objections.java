@@ -1,6 +1,7 @@
 package io.ringleader.cli.kubernetes;
 
 import io.ringleader.cli.admin.Moves;
+import io.ringleader.cli.admin.NodeLoad;
 import io.ringleader.cli.admin.UpgradeAdvice;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.kubernetes.Observed.Phase;
@@ -9,9 +10,8 @@ import io.ringleader.cli.serve.ContainerFit;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
-import io.ringleader.ring.RingPlan;
-import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds the reasons to leave a cluster alone until the user has corrected something. */
 record Objections(Wanted wanted, Observed seen) {
@@ -31,6 +31,7 @@ record Objections(Wanted wanted, Observed seen) {
         return UpgradeAdvice.againstDowngrade(seen.reports())
                 .map(advice -> String.join(" ", advice.lines()))
                 .or(this::otherPartitions)
+                .or(this::otherPartitionKeys)
                 .or(() -> seen.file()
                         .filter(file -> !file.settings().equals(wanted.settings()))
                         .flatMap(NodeFile::parse)
@@ -53,6 +54,13 @@ record Objections(Wanted wanted, Observed seen) {
                                 + " many the disks have. If they have "
                                 + wanted.config().partitions()
                                 + ", uninstall the chart, and install it again with these values. The disks stay.");
+    }
+
+    private Optional<String> otherPartitionKeys() {
+        return seen.ring()
+                .filter(ring -> ring.hasPartitionKeys() != wanted.config().get(Schema.PARTITION_KEYS))
+                .map(ring -> "The cluster has " + (ring.hasPartitionKeys() ? "" : "no ")
+                        + "partition keys, and an upgrade of the chart cannot change that. Put the former value back.");
     }
 
     private Optional<String> needsOutage(ClusterConfig before) {
@@ -93,20 +101,21 @@ record Objections(Wanted wanted, Observed seen) {
                         + " MiB. First delete items or add nodes.");
     }
 
-    /** Returns the room for the items of the fullest node, now or in the wanted ring, and for a copy of a partition. */
+    /** Returns the room for the items of the fullest node, now or in the wanted ring, and for a copy of its largest partition. */
     private long neededBytes(RingRecord inForce) {
         long[] sizes = Moves.partitionBytes(inForce.partitions(), seen.reports());
         RingRecord next = ZoneChoice.of(wanted.nodes(), seen)
                 .map(zones -> wanted.ring(inForce.version(), zones::zoneOf))
                 .orElse(inForce);
-        long itemBytes = RingPlan.of(inForce.ring(), next.ring()).holdings(sizes).stream()
-                .mapToLong(holding -> Math.max(holding.bytesBefore(), holding.bytesAfter()))
+        long bytes = Stream.of(inForce.ring(), next.ring())
+                .flatMap(ring -> ring.nodes().stream().map(node -> NodeLoad.of(node, sizes, ring)))
+                .mapToLong(NodeLoad::bytesWithCopy)
                 .max()
                 .orElseThrow();
         double usableShare = seen.reports().stream()
                 .mapToDouble(NodeReport::usableShare)
                 .min()
                 .orElseThrow();
-        return (long) ((itemBytes + Arrays.stream(sizes).max().orElseThrow()) / usableShare);
+        return (long) (bytes / usableShare);
     }
 }

@@ -391,4 +391,32 @@ class ClusterReportTest {
         assertThat(print(withRecovery(alone, "acts_as_copy", "1"))).contains("ringleader recover", "moves_from");
         assertThat(print(withRecovery(alone, "acts_as_copy", "0"))).doesNotContain("moves_from");
     }
+
+    /** Returns a node that leads the first partitions of a cluster with partition keys. */
+    private static NodeReport withSizes(int partitions, long memoryBytes, long... sizes) {
+        Map<String, String> raft = new TreeMap<>();
+        for (int partition = 0; partition < sizes.length; partition++) {
+            raft.put(partition + ":role", "leader");
+            raft.put(partition + ":bytes", Long.toString(sizes[partition]));
+        }
+        RingRecord ring = new RingRecord(1, partitions, 1, 1, 1, members(IntStream.of(1))).withPartitionKeys();
+        Map<String, String> settings = Map.of("partitions", "" + partitions, "memory_bytes", "" + memoryBytes);
+        return new NodeReport(1, "node-1", Optional.empty(), settings, raft, Map.of(), Optional.of(ring));
+    }
+
+    @Test
+    void aLargePartitionIsNamedButTheClusterIsWell() {
+        NodeReport node = withSizes(4, 699, 10, 10, 70, 10);
+        assertThat(print(node)).contains("Partition 2 has 70 % of the data", "keys --by partition-key");
+        assertThat(isWell(node)).isTrue();
+    }
+
+    @Test
+    void aPartitionIsLargeOnlyBesideTheMemoryAndTheKnownPartitions() {
+        assertThat(List.of(
+                        withSizes(4, 700, 10, 10, 70, 10),
+                        withSizes(4, 100, 10, 10, 30, 10),
+                        withSizes(16, 100, 20, 20)))
+                .noneMatch(node -> print(node).contains("of the data"));
+    }
 }

@@ -33,7 +33,7 @@ class RingChangeTest {
                 id,
                 "node-" + id,
                 Optional.empty(),
-                Map.of("memory_bytes", Long.toString(memoryBytes)),
+                new TreeMap<>(Map.of("memory_bytes", Long.toString(memoryBytes))),
                 raft,
                 new TreeMap<>(),
                 Optional.of(BEFORE));
@@ -64,7 +64,7 @@ class RingChangeTest {
         assertThat(problems(ring(2, 4, 4), node(1, 8 * GIB), node(2, 8 * GIB), node(3, 8 * GIB), node(4, GIB)))
                 .singleElement()
                 .asString()
-                .matches("Node 4 would hold [234]\\.0 GiB and has room for 1\\.0: writes would fail\\. .*");
+                .matches("Node 4 would hold [234]\\.0 GiB and has room for 1\\.0 GiB: writes would fail\\. .*");
     }
 
     /**
@@ -85,7 +85,7 @@ class RingChangeTest {
                 .isNotEmpty()
                 .allMatch(
                         problem -> problem.matches("Node \\d may hold up to 4\\.0 GiB while replicas move, and has room"
-                                + " for 3\\.0: writes could fail meanwhile\\. .*"));
+                                + " for 3\\.0 GiB: writes could fail meanwhile\\. .*"));
     }
 
     @Test
@@ -105,7 +105,7 @@ class RingChangeTest {
         assertThat(problems(ring(2, 4, 4), one, node(2, 8 * GIB), node(3, 8 * GIB), node(4, 2 * GIB)))
                 .singleElement()
                 .asString()
-                .matches("Node 4 would hold [234]\\.0 GiB and has room for 1\\.0: writes would fail\\. .*");
+                .matches("Node 4 would hold [234]\\.0 GiB and has room for 1\\.0 GiB: writes would fail\\. .*");
     }
 
     @Test
@@ -167,5 +167,35 @@ class RingChangeTest {
         assertThat(RingChange.of(BEFORE.withPartitionKeys(), next.withPartitionKeys(), nodes)
                         .problems())
                 .isEmpty();
+    }
+
+    /** Node 4 replaces node 3. The nodes hold 8 GiB, of which one partition has 5. */
+    private static List<String> problemsOfReplacement(long oldHeapGiB, long newHeapGiB, long newLimitGiB) {
+        NodeReport[] nodes = new NodeReport[4];
+        for (int id = 1; id <= 4; id++) {
+            nodes[id - 1] = node(id, (id < 4 ? oldHeapGiB : newLimitGiB) * GIB);
+            nodes[id - 1].settings().put("item_heap_bytes", Long.toString((id < 4 ? oldHeapGiB : newHeapGiB) * GIB));
+        }
+        nodes[0].raft().put("2:bytes", Long.toString(5 * GIB));
+        return problems(BEFORE.withVersion(2).withNodes(3, ClusterReportTest.members(IntStream.of(1, 2, 4))), nodes);
+    }
+
+    @Test
+    void aNodeNeedsRoomForACopyOfItsLargestPartition() {
+        assertThat(problemsOfReplacement(20, 12, 12))
+                .singleElement()
+                .asString()
+                .startsWith("Node 4 would hold 8.0 GiB and has room for 7.8 GiB");
+        assertThat(problemsOfReplacement(20, 13, 13)).isEmpty();
+    }
+
+    @Test
+    void theCopyDoesNotCountAgainstALimitBelowTheHeap() {
+        assertThat(problemsOfReplacement(20, 20, 8)).isEmpty();
+    }
+
+    @Test
+    void anEqualNodeMayReplaceAFullNode() {
+        assertThat(problemsOfReplacement(12, 12, 12)).isEmpty();
     }
 }

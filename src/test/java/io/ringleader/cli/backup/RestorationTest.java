@@ -25,6 +25,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
 class RestorationTest {
@@ -33,14 +35,18 @@ class RestorationTest {
     @TempDir
     Path directory;
 
-    /** Returns a backup in which each item has its key as its value. */
     private static byte[] backup() throws IOException {
+        return backup("key");
+    }
+
+    /** Returns a backup in which each item has its key as its value. */
+    static byte[] backup(String prefix) throws IOException {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         BackupWriter writer = new BackupWriter(file);
         writer.begin("old", 0);
         writer.beginPartition(0, 1, 1);
         for (int i = 0; i < ITEMS; i++) {
-            byte[] key = ("key" + i).getBytes(US_ASCII);
+            byte[] key = (prefix + i).getBytes(US_ASCII);
             ByteBuffer item = ByteBuffer.allocate(19 + 2 * key.length);
             item.putShort((short) key.length)
                     .putInt(0)
@@ -143,5 +149,27 @@ class RestorationTest {
         assertThat(counts).isEqualTo(new Restoration.Counts(ITEMS, 0, 0, 0));
         TextClient client = cluster.client(1);
         assertThat(IntStream.range(0, ITEMS)).allMatch(i -> ("key" + i).equals(client.value("key" + i)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBackupMovesBetweenClustersWithAndWithoutPartitionKeys(boolean toPartitionKeys)
+            throws IOException, InterruptedException {
+        OneThreadCluster old = OneThreadCluster.running(1, options -> options.hasPartitionKeys = !toPartitionKeys);
+        List<String> keys =
+                IntStream.range(0, 20).mapToObj(i -> "{" + i % 3 + "}" + i).toList();
+        keys.forEach(key -> old.set(1, key, key));
+        old.runMillis(3_000);
+        Path file = directory.resolve("backup");
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            new RunningCluster(old.config(), new Terminal(old, 600_000))
+                    .backUp(out, new PrintWriter(Writer.nullWriter()));
+        }
+        OneThreadCluster cluster = OneThreadCluster.running(1, options -> options.hasPartitionKeys = toPartitionKeys);
+        cluster.runMillis(3_000);
+
+        restore(cluster, Files.readAllBytes(file));
+
+        assertThat(keys).map(cluster.client(2)::value).isEqualTo(keys);
     }
 }

@@ -62,4 +62,18 @@ class PrefixesTest {
         add("late:#", 1_000, 100, 5);
         assertThat(rows(30)).containsExactly("late: 1000 100000 0");
     }
+
+    @Test
+    void aLargePartitionKeyIsFoundBehindManySmallOnes() {
+        add("user:{#}", 60_000, 10, 5);
+        add("plain:{}#", 1_000, 900, 5);
+        add("a:{shop}:#", 500, 100, 5);
+        add("#{shop}{b}", 500, 100, Item.NEVER);
+        assertThat(Prefixes.largestPartitionKeys(keys, new Totals(62_000, 1_600_000, 500), 30))
+                .singleElement()
+                .satisfies(row -> {
+                    assertThat(KeyText.of(row.prefix())).isEqualTo("{shop}");
+                    assertThat(row.totals()).isEqualTo(new Totals(1_000, 100_000, 500));
+                });
+    }
 }

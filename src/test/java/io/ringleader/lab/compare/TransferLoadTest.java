@@ -49,7 +49,7 @@ class TransferLoadTest {
     private final FaultyBank bank = new FaultyBank();
 
     private Result run() throws IOException, InterruptedException {
-        return new TransferLoad(client -> bank, 250, () -> bank.attempts * 100_000_000).run(1, 7, 1, 2);
+        return new TransferLoad(client -> bank, "account", 250, () -> bank.attempts * 100_000_000).run(1, 7, 1, 2);
     }
 
     @Test
