@@ -25,8 +25,8 @@ public final class Replies {
     public static final byte[] TOO_LARGE = line("SERVER_ERROR object too large for cache");
     public static final byte[] OUT_OF_MEMORY_STORING = line("SERVER_ERROR out of memory storing object");
     public static final String NO_ROOM = "busy, other clients take all memory for this request";
-    static final byte[] NO_ROOM_FOR_VALUE = line("SERVER_ERROR not applied: " + NO_ROOM);
-    static final byte[] NO_ROOM_FOR_KEYS = line("SERVER_ERROR not read: " + NO_ROOM);
+    static final byte[] NO_ROOM_FOR_VALUE = line(Failure.notApplied(NO_ROOM).serverError());
+    static final byte[] NO_ROOM_FOR_KEYS = line(Failure.notRead(NO_ROOM).serverError());
     public static final byte[] OUT_OF_MEMORY = line("SERVER_ERROR out of memory");
     public static final byte[] OUT_OF_MEMORY_READING = line("SERVER_ERROR out of memory writing get response");
 

@@ -3,6 +3,7 @@ package io.ringleader.proxy;
 import io.ringleader.gateway.session.ClientStats;
 import io.ringleader.gateway.session.NodeCommands;
 import io.ringleader.memcached.Administration;
+import io.ringleader.memcached.Failure;
 import io.ringleader.memcached.Protocol;
 import io.ringleader.memcached.ProtocolLimits;
 import io.ringleader.memcached.Reply;
@@ -71,7 +72,7 @@ final class RefusingHandler implements RequestHandler {
         Reply reply = request.reply();
         if (!hasRefusedGet) {
             stats.onFailure(reply);
-            reply.writeFailure((request.isWrite() ? "not applied: " : "not read: ") + reason, out);
+            Failure.withoutEffect(request.isWrite(), reason).writeAs(reply, out);
         }
         hasRefusedGet = reply.isPart(); // until endOfKeys()
         boolean clientMissesError = !reply.reportsFailures();

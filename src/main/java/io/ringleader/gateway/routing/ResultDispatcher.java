@@ -3,6 +3,7 @@ package io.ringleader.gateway.routing;
 import io.ringleader.gateway.BatchResult;
 import io.ringleader.gateway.Durations;
 import io.ringleader.mark.Marks;
+import io.ringleader.memcached.Failure;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultReader;
@@ -72,8 +73,7 @@ public final class ResultDispatcher {
         }
         batch.advance();
         if (results.code() == Result.LOCKED) {
-            String outcome = write ? "not applied" : "not read";
-            handler.onFailure(write, slot, outcome + ": a transaction that cannot end holds the key", false);
+            handler.onFailure(write, slot, Failure.withoutEffect(write, "a transaction that cannot end holds the key"));
         } else if (write) {
             handler.onResult(true, slot, result.results(), resultAt, results.position());
         } else {

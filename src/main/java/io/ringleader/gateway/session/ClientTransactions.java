@@ -14,6 +14,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Administration;
+import io.ringleader.memcached.Failure;
 import io.ringleader.memcached.ProtocolLimits;
 import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.TransactionText;
@@ -153,8 +154,8 @@ public final class ClientTransactions {
             }
 
             @Override
-            public void onFailure(String reason, boolean uncertain) {
-                handler.onFailure(true, 0, reason, uncertain);
+            public void onFailure(Failure failure) {
+                handler.onFailure(true, 0, failure);
             }
 
             @Override
@@ -180,8 +181,8 @@ public final class ClientTransactions {
 
     /** Sends the command to all partitions. {@code reply} receives the line for the client. */
     void askAll(Administration.ForPartitions command, Consumer<byte[]> reply) {
-        Consumer<Optional<String>> onDone = failure -> reply.accept(
-                failure.isEmpty() ? Replies.OK : ("SERVER_ERROR " + failure.get() + "\r\n").getBytes(US_ASCII));
+        Consumer<Optional<Failure>> onDone = failure -> reply.accept(
+                failure.isEmpty() ? Replies.OK : (failure.get().serverError() + "\r\n").getBytes(US_ASCII));
         if (command instanceof Administration.Hold hold) {
             holds.holdAll(hold.holder(), hold.millis(), onDone);
         } else {

@@ -1,5 +1,7 @@
 package io.ringleader.gateway.session;
 
+import io.ringleader.memcached.Failure;
+
 /**
  * Limits how long the first command of a queue is tried. Each wait for memory or for a partition ends after the command
  * timeout, but a command may need many such waits. Suppose a get is read again each time a transaction overtakes it. No
@@ -20,8 +22,8 @@ final class CommandDeadline {
     }
 
     /** Returns the error for a command whose deadline has passed. */
-    static String error(boolean write) {
-        return Outcomes.withoutEffect(write, "busy, the time for this command is over");
+    static Failure error(boolean write) {
+        return Failure.withoutEffect(write, "busy, the time for this command is over");
     }
 
     /** Called when another command has become the first command, or when the client has kept this gateway waiting. */

@@ -2,6 +2,7 @@ package io.ringleader.gateway.session;
 
 import io.ringleader.config.Schema;
 import io.ringleader.gateway.SettingsInForce;
+import io.ringleader.memcached.Failure;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.Encodable;
@@ -37,10 +38,10 @@ public record FlushScope(Supplier<SettingsInForce> settings, BooleanSupplier all
     }
 
     /** Says why there is no {@link #command}. Restarts can bring {@code flush_only_caches} back without its prefixes. */
-    String obstacle() {
-        return "not applied: flush_all removes only cached items here, but "
+    Failure obstacle() {
+        return Failure.notApplied("flush_all removes only cached items here, but "
                 + (settings.get().get(Schema.CACHE_PREFIXES).isEmpty()
                         ? "no cache prefix is in force. Use \"ringleader apply\" with a file that has cache.prefixes"
-                        : "not all nodes run release 0.5.0 or later and have a cache prefix in common");
+                        : "not all nodes run release 0.5.0 or later and have a cache prefix in common"));
     }
 }

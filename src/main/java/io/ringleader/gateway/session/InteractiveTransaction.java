@@ -13,6 +13,7 @@ import io.ringleader.gateway.transaction.Coordinator;
 import io.ringleader.gateway.transaction.TransactionPlan;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
+import io.ringleader.memcached.Failure;
 import io.ringleader.memcached.Replies;
 import io.ringleader.store.TransactionView;
 import io.ringleader.store.command.ByteWriter;
@@ -43,11 +44,12 @@ final class InteractiveTransaction implements Budget.Waiter {
     static final byte[] NONE = line("CLIENT_ERROR no transaction on this connection; if one was begun, the connection"
             + " was lost, and later commands took effect by themselves");
 
-    static final byte[] GIVEN_UP = line("SERVER_ERROR not applied: " + ResultHandler.GIVEN_UP);
+    static final byte[] GIVEN_UP =
+            line(Failure.notApplied(ResultHandler.GIVEN_UP).serverError());
     static final byte[] TOO_MANY = line("SERVER_ERROR busy, too many transactions are open");
 
     private static final byte[] COMMITTED = line("COMMITTED");
-    private static final String TOO_LARGE = "transaction too large";
+    private static final Failure TOO_LARGE = Failure.refused("transaction too large");
     private static final String NOT_COMMITTED = "CLIENT_ERROR not committed, a command before had an error: ";
 
     /** How much memory a transaction without items takes. */
@@ -117,7 +119,7 @@ final class InteractiveTransaction implements Budget.Waiter {
     private long wantedBytes;
 
     /** Why the transaction has no memory any more, and refuses all commands; null if it works. */
-    private String refusal;
+    private Failure refusal;
     /** The work since the last pause, see {@link #WORK_MAX_BYTES}. */
     private long workBytes;
 
@@ -233,7 +235,7 @@ final class InteractiveTransaction implements Budget.Waiter {
     }
 
     /** Refuses the commands that wait for a key. */
-    private void refuseUnready(String reason) {
+    private void refuseUnready(Failure failure) {
         // Remove the commands before they are answered, because each reply lets the session call executeWaiting().
         List<Waiting> refused = waiting.stream().filter(next -> !isReady(next)).toList();
         waiting.removeAll(Set.copyOf(refused));
@@ -241,7 +243,7 @@ final class InteractiveTransaction implements Budget.Waiter {
         wantedBytes = 0;
         claim.stopWaiting();
         updateClaim();
-        refused.forEach(next -> refuse(next, reason));
+        refused.forEach(next -> refuse(next, failure));
     }
 
     /** Adds a copy of an encoded command to the transaction. {@link #executeWaiting} executes it. */
@@ -279,7 +281,9 @@ final class InteractiveTransaction implements Budget.Waiter {
         if (!commits) {
             end.accept(BEGUN, false);
         } else if (error.isPresent() || isRefusing()) {
-            forbidCommit("SERVER_ERROR " + refusal);
+            if (isRefusing()) {
+                forbidCommit(refusal.serverError());
+            }
             end.accept(line(NOT_COMMITTED + error.orElse("")), false);
         } else if (view.keys() == 0) {
             end.accept(COMMITTED, false);
@@ -346,7 +350,7 @@ final class InteractiveTransaction implements Budget.Waiter {
         if (router.status.isBehind(partition, false, read, clock.monotonicNanos())) {
             // Do not wait for a partition in which other commands have already waited too long. Otherwise the waiting
             // transactions could take all the memory that open transactions may use.
-            coordinator.soon(() -> read.onFailure(false, 0, "not read: " + PartitionStatus.behind(partition), false));
+            coordinator.soon(() -> read.onFailure(false, 0, Failure.notRead(PartitionStatus.behind(partition))));
             return;
         }
         router.ask(
@@ -383,9 +387,9 @@ final class InteractiveTransaction implements Budget.Waiter {
         }
     }
 
-    private void refuse(Waiting next, String reason) {
-        forbidCommit("SERVER_ERROR " + reason);
-        outcomes.fail(next.number, false, reason, false);
+    private void refuse(Waiting next, Failure failure) {
+        forbidCommit(failure.serverError());
+        outcomes.fail(next.number, false, failure);
     }
 
     /** Releases the memory that the transaction no longer needs, and checks its size. */
@@ -399,8 +403,8 @@ final class InteractiveTransaction implements Budget.Waiter {
     }
 
     /** From now on, the transaction refuses all commands. So it needs no memory, even if its client is idle. */
-    void giveUp(String reason) {
-        refusal = isRefusing() ? refusal : reason;
+    void giveUp(Failure failure) {
+        refusal = isRefusing() ? refusal : failure;
         view = null;
         wantedBytes = 0;
         claim.release();
@@ -443,11 +447,11 @@ final class InteractiveTransaction implements Budget.Waiter {
          * 100 keys of a dead partition would wait for one timeout after the other.
          */
         @Override
-        public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+        public void onFailure(boolean write, long slot, Failure failure) {
             keysInFlight.remove(text(key));
             if (!over) {
                 if (waiting.stream().anyMatch(next -> Arrays.equals(next.key, key))) {
-                    refuseUnready(reason);
+                    refuseUnready(failure);
                 }
 
                 wakeSession.run();
@@ -468,15 +472,15 @@ final class InteractiveTransaction implements Budget.Waiter {
                         case Vote.YES -> COMMITTED;
                         case Vote.NO -> line("CONFLICT " + text(refusedKey));
                         case Vote.OUT_OF_MEMORY -> Replies.OUT_OF_MEMORY_STORING;
-                        case Vote.TOO_LARGE -> line("SERVER_ERROR " + TOO_LARGE);
+                        case Vote.TOO_LARGE -> line(TOO_LARGE.serverError());
                         default -> throw new IllegalArgumentException(Vote.name(verdict) + " is no verdict.");
                     },
                     false);
         }
 
         @Override
-        public void onFailure(String reason, boolean uncertain) {
-            end.accept(line("SERVER_ERROR " + reason), uncertain);
+        public void onFailure(Failure failure) {
+            end.accept(line(failure.serverError()), failure.isUncertain());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ringleader.gateway.session;
 
 import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.memcached.Failure;
 import io.ringleader.memcached.Replies;
 import io.ringleader.store.command.ByteWriter;
 import java.util.Arrays;
@@ -24,14 +25,9 @@ final class Outcomes {
         this.wakeSession = wakeSession;
     }
 
-    /** Returns the error for a command that certainly had no effect. */
-    static String withoutEffect(boolean write, String reason) {
-        return (write ? "not applied: " : "not read: ") + reason;
-    }
-
     /** Returns the error for a command that has waited too long for memory. */
-    static String noRoom(boolean write) {
-        return withoutEffect(write, Replies.NO_ROOM);
+    static Failure noRoom(boolean write) {
+        return Failure.withoutEffect(write, Replies.NO_ROOM);
     }
 
     /** Answers the command with a result that is encoded like the results of a store. */
@@ -68,7 +64,7 @@ final class Outcomes {
      * outcome of the write may be unknown while later commands are waiting. Suppose these commands were executed now,
      * and the write were applied after them: then they would have taken effect in the wrong order.
      */
-    void fail(long number, boolean write, String reason, boolean uncertain) {
+    void fail(long number, boolean write, Failure failure) {
         if (!queue.has(number)) {
             wakeSession.run();
             return;
@@ -77,12 +73,8 @@ final class Outcomes {
         queue.setAnswerBytes(command, 0);
         stats.onFailure(command.reply);
         ByteWriter line = new ByteWriter();
-        if (uncertain) {
-            command.reply.writeUncertain(reason, line);
-        } else {
-            command.reply.writeFailure(reason, line);
-        }
-        if (write && (!command.reply.reportsFailures() || (uncertain && cancellation.hasLaterCommands()))) {
+        failure.writeAs(command.reply, line);
+        if (write && (!command.reply.reportsFailures() || (failure.isUncertain() && cancellation.hasLaterCommands()))) {
             cancellation.giveUpFrom(number);
         }
         setReply(number, line.toByteArray());
@@ -98,9 +90,9 @@ final class Outcomes {
             }
 
             @Override
-            public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+            public void onFailure(boolean write, long slot, Failure failure) {
                 onEnd.run();
-                fail(number, true, reason, uncertain);
+                fail(number, true, failure);
             }
 
             @Override

@@ -1,6 +1,7 @@
 package io.ringleader.gateway.session;
 
 import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.memcached.Failure;
 
 /**
  * Answers a command with an error if the command cannot be executed: it has waited too long, the session has given up, or
@@ -52,7 +53,7 @@ final class Refusals {
         if (first.isAwaitedCommit) {
             outcomes.setReply(number, InteractiveTransaction.GIVEN_UP);
         } else if (!queue.isEmpty()) {
-            refuseFirst(true, Outcomes.withoutEffect(true, ResultHandler.GIVEN_UP));
+            refuseFirst(true, Failure.notApplied(ResultHandler.GIVEN_UP));
         }
         return true;
     }
@@ -77,11 +78,11 @@ final class Refusals {
      *
      * @param command null if it has left the queue
      */
-    void onRouterFailure(Command command, long number, boolean write, String reason, boolean uncertain) {
+    void onRouterFailure(Command command, long number, boolean write, Failure failure) {
         if (command != null && command.type == Command.Type.PLAIN && number < step.end()) {
-            outcomes.fail(number, write, reason, uncertain);
+            outcomes.fail(number, write, failure);
         } else if (command != null && isOfNextGet(command)) {
-            refuseFirst(false, reason); // otherwise the repeated get would wait for the same partition again
+            refuseFirst(false, failure); // otherwise the repeated get would wait for the same partition again
         } else {
             wakeSession.run();
         }
@@ -93,7 +94,7 @@ final class Refusals {
     }
 
     /** Fails the first command, which is not in flight. The error ends a get or gat, so its other keys are not sent. */
-    void refuseFirst(boolean write, String reason) {
+    void refuseFirst(boolean write, Failure failure) {
         step.endAt(queue.head());
         step.includeFirst();
         if (queue.first().reply.isPart()) {
@@ -101,9 +102,9 @@ final class Refusals {
         }
         queue.first().dismiss();
         if (transaction.isOpen()) {
-            transaction.get().forbidCommit("SERVER_ERROR " + reason);
+            transaction.get().forbidCommit(failure.serverError());
         }
-        outcomes.fail(queue.head(), write, reason, false);
+        outcomes.fail(queue.head(), write, failure);
     }
 
     /**

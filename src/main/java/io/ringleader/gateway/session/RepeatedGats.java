@@ -72,7 +72,7 @@ final class RepeatedGats {
             write.expect(room.largestResult(write));
             if (cancellation.hasGivenUp(number) || queue.skipsToEnd() || deadline.hasPassed(nowNanos)) {
                 write.limit(ValueLimit.NONE);
-                outcomes.fail(number, true, CommandDeadline.error(true), false);
+                outcomes.fail(number, true, CommandDeadline.error(true));
             } else if (answers.claimForReplies()
                     && !services.stops().closeIfStopped(nowNanos)
                     && room.claimExpected(write, number == queue.head())) {

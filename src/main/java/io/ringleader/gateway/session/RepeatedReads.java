@@ -1,6 +1,7 @@
 package io.ringleader.gateway.session;
 
 import io.ringleader.loop.Clock;
+import io.ringleader.memcached.Failure;
 import io.ringleader.store.AccessHints;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultReader;
@@ -30,8 +31,8 @@ final class RepeatedReads {
 
     private static final int PAUSE_MILLIS = 30;
     private static final int PAUSE_MAX_MILLIS = 1_000;
-    private static final String CHANGED_TOO_LATE =
-            "not read: a transaction has changed a key after a part of the answer was sent; get fewer keys at once";
+    private static final Failure CHANGED_TOO_LATE = Failure.notRead(
+            "a transaction has changed a key after a part of the answer was sent; get fewer keys at once");
 
     private final ClientServices services;
     private final CommandQueue queue;
@@ -89,7 +90,7 @@ final class RepeatedReads {
             read.expect(room.largestResult(read));
         }
         if (isInStep && isChanged) {
-            outcomes.fail(number, false, CHANGED_TOO_LATE, false);
+            outcomes.fail(number, false, CHANGED_TOO_LATE);
         }
         return false;
     }

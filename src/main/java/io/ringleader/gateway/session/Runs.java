@@ -6,6 +6,7 @@ import static io.ringleader.invariant.Invariant.require;
 import io.ringleader.gateway.transaction.Coordinator;
 import io.ringleader.gateway.transaction.TransactionPlan;
 import io.ringleader.mark.Marks;
+import io.ringleader.memcached.Failure;
 import io.ringleader.store.RunExecutor;
 import io.ringleader.store.command.ResultReader;
 import java.util.Arrays;
@@ -239,15 +240,15 @@ final class Runs implements Coordinator.RunClient {
      * time limit begins now. Otherwise nobody knows whether they have taken effect, so the connection is closed.
      */
     @Override
-    public void onFailure(String reason, boolean uncertain) {
+    public void onFailure(Failure failure) {
         onOutcome();
         triedSinceNanos = 0;
-        if (hasGivenUp() && !uncertain) {
+        if (hasGivenUp() && !failure.isUncertain()) {
             step.endAt(queue.head()); // the run may begin with writes that have noreply, and are still wanted
             wakeSession.run();
         } else if (!queue.isEmpty()) {
             step.endAt(queue.head() + 1);
-            outcomes.fail(queue.head(), true, reason, uncertain);
+            outcomes.fail(queue.head(), true, failure);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.ringleader.gateway.session;
 import io.ringleader.config.ClusterRecord;
 import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.loop.Clock;
+import io.ringleader.memcached.Failure;
 import java.util.function.Consumer;
 
 /**
@@ -19,10 +20,10 @@ final class SettingsBarrier implements ResultHandler {
 
     private final ClientServices services;
     private final Runnable then;
-    private final Consumer<String> fail;
+    private final Consumer<Failure> fail;
     private final long deadlineNanos;
 
-    private SettingsBarrier(ClientServices services, Runnable then, Consumer<String> fail) {
+    private SettingsBarrier(ClientServices services, Runnable then, Consumer<Failure> fail) {
         this.services = services;
         this.then = then;
         this.fail = fail;
@@ -31,7 +32,7 @@ final class SettingsBarrier implements ResultHandler {
     }
 
     /** @param fail receives the error for the client if the gateway cannot learn the settings in time */
-    static void await(ClientServices services, Runnable then, Consumer<String> fail) {
+    static void await(ClientServices services, Runnable then, Consumer<Failure> fail) {
         services.router().look(ClusterRecord.PARTITION, new SettingsBarrier(services, then, fail));
     }
 
@@ -53,12 +54,12 @@ final class SettingsBarrier implements ResultHandler {
         } else if (services.clock().monotonicNanos() < deadlineNanos) {
             services.loop().schedule(JOIN_PAUSE_NANOS, this::awaitJoin);
         } else {
-            fail.accept("not applied: this node is new and does not belong to a cluster yet");
+            fail.accept(Failure.notApplied("this node is new and does not belong to a cluster yet"));
         }
     }
 
     @Override
-    public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
-        fail.accept(reason.replaceFirst("^not read", "not applied"));
+    public void onFailure(boolean write, long slot, Failure failure) {
+        fail.accept(Failure.notApplied(failure.reason()));
     }
 }

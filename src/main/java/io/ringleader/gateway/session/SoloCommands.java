@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.ringleader.budget.Budget;
 import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.memcached.Administration;
+import io.ringleader.memcached.Failure;
 import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.store.command.ByteWriter;
@@ -286,7 +287,7 @@ final class SoloCommands {
         } else if (isOfOperator) {
             flush.run();
         } else {
-            SettingsBarrier.await(services, flush, reason -> outcomes.fail(number, true, reason, false));
+            SettingsBarrier.await(services, flush, failure -> outcomes.fail(number, true, failure));
         }
     }
 
@@ -306,7 +307,7 @@ final class SoloCommands {
         long delay = UnixTimes.toDuration(exptime, services.clock().wallMillis());
         Encodable command = services.flushScope().command(isOfOperator, delay).orElse(null);
         if (command == null) {
-            outcomes.fail(number, true, services.flushScope().obstacle(), false);
+            outcomes.fail(number, true, services.flushScope().obstacle());
             return;
         }
         ByteWriter encoded = new ByteWriter();
@@ -328,8 +329,8 @@ final class SoloCommands {
         private final long number;
         private int done;
         private int failed;
-        private String failure;
-        private boolean isUncertain;
+        /** The first uncertain failure, or otherwise the first failure. */
+        private Failure worst;
 
         Flush(int partitions, long number) {
             this.partitions = partitions;
@@ -343,9 +344,8 @@ final class SoloCommands {
         }
 
         @Override
-        public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
-            failure = failed == 0 || (uncertain && !isUncertain) ? reason : failure;
-            isUncertain |= uncertain;
+        public void onFailure(boolean write, long slot, Failure failure) {
+            worst = failed == 0 || (failure.isUncertain() && !worst.isUncertain()) ? failure : worst;
             failed++;
             finishIfComplete();
         }
@@ -358,10 +358,10 @@ final class SoloCommands {
             if (failed == 0) {
                 outcomes.setResult(number, FLUSHED);
             } else if (done > 0) {
-                String partly = "outcome unknown, " + done + " of " + partitions + " partitions have done it: ";
-                outcomes.fail(number, true, partly + failure, true);
+                String partly = done + " of " + partitions + " partitions have done it: ";
+                outcomes.fail(number, true, Failure.partial(partly + worst.text()));
             } else {
-                outcomes.fail(number, true, failure, isUncertain);
+                outcomes.fail(number, true, worst);
             }
         }
 

@@ -6,6 +6,7 @@ import static io.ringleader.invariant.Invariant.require;
 import io.ringleader.gateway.routing.PartitionStatus;
 import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.gateway.routing.Router;
+import io.ringleader.memcached.Failure;
 import io.ringleader.store.command.ByteWriter;
 
 /**
@@ -163,7 +164,7 @@ final class Steps implements ResultHandler {
         room.onSent(command);
         repeatedReads.onSent(command, number);
         if (router.status.isBehind(partition, write, this, nowNanos)) {
-            onFailure(write, number, Outcomes.withoutEffect(write, PartitionStatus.behind(partition)), false);
+            onFailure(write, number, Failure.withoutEffect(write, PartitionStatus.behind(partition)));
             return;
         }
         int resultBytes = write ? command.expectedBytes : 0;
@@ -212,8 +213,8 @@ final class Steps implements ResultHandler {
     }
 
     @Override
-    public void onFailure(boolean write, long number, String reason, boolean uncertain) {
-        refusals.onRouterFailure(arrived(number), number, write, reason, uncertain);
+    public void onFailure(boolean write, long number, Failure failure) {
+        refusals.onRouterFailure(arrived(number), number, write, failure);
     }
 
     /** Notes that the router has answered a command. Returns the command, or null if it has left the queue. */

@@ -5,6 +5,7 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.gateway.transaction.Coordinator.Client;
+import io.ringleader.memcached.Failure;
 import io.ringleader.store.Ballot.Outcome;
 import java.util.Arrays;
 import java.util.List;
@@ -137,8 +138,8 @@ abstract class CommitRequest implements Budget.Waiter {
         coordinator.counts.failed++;
         boolean isDead = attempt == null || attempt.votes.outcome() == Outcome.DEAD;
         require(uncertain || isDead, "a transaction that is reported as not applied never commits");
-        String outcome = uncertain ? "outcome unknown, it may have been applied or be applied yet: " : "not applied: ";
-        answer(waiting -> waiting.onFailure(outcome + reason, uncertain));
+        Failure failure = uncertain ? Failure.unknown(reason) : Failure.notApplied(reason);
+        answer(waiting -> waiting.onFailure(failure));
     }
 
     boolean isAnswered() {

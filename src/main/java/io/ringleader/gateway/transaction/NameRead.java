@@ -2,6 +2,7 @@ package io.ringleader.gateway.transaction;
 
 import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.gateway.routing.Router;
+import io.ringleader.memcached.Failure;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Encodable;
 import io.ringleader.store.command.ItemCommand;
@@ -45,7 +46,7 @@ final class NameRead implements Encodable, ResultHandler {
     }
 
     @Override
-    public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+    public void onFailure(boolean write, long slot, Failure failure) {
         then.accept(false);
     }
 }

@@ -6,6 +6,7 @@ import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
+import io.ringleader.memcached.Failure;
 import io.ringleader.store.command.Encodable;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultReader;
@@ -48,8 +49,8 @@ public final class TransactionHolds {
     private record Span(long beginNanos, long endNanos) {}
 
     private static final byte[] OK = {Result.OK};
-    private static final String NOT_HELD = "outcome unknown, part of a transaction may be left:"
-            + " the flush took longer than transactions could be kept out";
+    private static final Failure NOT_HELD = Failure.partial(
+            "part of a transaction may be left:" + " the flush took longer than transactions could be kept out");
 
     private final Router router;
     private final Coordinator coordinator;
@@ -106,7 +107,7 @@ public final class TransactionHolds {
      *
      * @param onDone see {@link #askAll}
      */
-    public void holdAll(int holder, int millis, Consumer<Optional<String>> onDone) {
+    public void holdAll(int holder, int millis, Consumer<Optional<Failure>> onDone) {
         Encodable command = out -> TransactionCommands.hold(out, holder, millis);
         long nowNanos = clock.monotonicNanos();
         Span earlier = ofClients.remove(holder);
@@ -123,11 +124,11 @@ public final class TransactionHolds {
                 if (ofClients.containsKey(holder)) {
                     askAll(command, onDone);
                 } else {
-                    onDone.accept(Optional.of("the hold was released before it began"));
+                    onDone.accept(Optional.of(Failure.refused("the hold was released before it began")));
                 }
             });
         } else {
-            onDone.accept(Optional.of("too many backups hold transactions, try again later"));
+            onDone.accept(Optional.of(Failure.refused("too many backups hold transactions, try again later")));
         }
     }
 
@@ -170,9 +171,9 @@ public final class TransactionHolds {
      * OK, and is in the captures of all its partitions. This does not depend on clocks: if a hold has ended too early,
      * the second reply is a failure.
      *
-     * @param onDone receives the reason of a failure; empty if there was none
+     * @param onDone receives a failure; empty if there was none
      */
-    public void askAll(Encodable command, Consumer<Optional<String>> onDone) {
+    public void askAll(Encodable command, Consumer<Optional<Failure>> onDone) {
         Poll poll = new Poll(command, onDone);
         for (int partition = 0; partition < router.partitions(); partition++) {
             poll.ask(partition);
@@ -181,12 +182,12 @@ public final class TransactionHolds {
 
     private final class Poll implements ResultHandler {
         private final Encodable command;
-        private final Consumer<Optional<String>> onDone;
+        private final Consumer<Optional<Failure>> onDone;
         private final long beganNanos = clock.monotonicNanos();
         private int missing = router.partitions();
-        private Optional<String> failure = Optional.empty();
+        private Optional<Failure> failure = Optional.empty();
 
-        Poll(Encodable command, Consumer<Optional<String>> onDone) {
+        Poll(Encodable command, Consumer<Optional<Failure>> onDone) {
             this.command = command;
             this.onDone = onDone;
         }
@@ -204,16 +205,17 @@ public final class TransactionHolds {
                 return;
             }
             if (vote == Vote.BUSY) {
-                failure = Optional.of("a transaction in partition " + partition + " has not ended");
+                failure = Optional.of(Failure.refused("a transaction in partition " + partition + " has not ended"));
             } else if (vote != Vote.YES) {
-                failure = Optional.of("transactions were not held until now in partition " + partition);
+                failure =
+                        Optional.of(Failure.refused("transactions were not held until now in partition " + partition));
             }
             answered();
         }
 
         @Override
-        public void onFailure(boolean write, long partition, String reason, boolean uncertain) {
-            failure = Optional.of(reason);
+        public void onFailure(boolean write, long partition, Failure failure) {
+            this.failure = Optional.of(failure);
             answered();
         }
 
@@ -282,11 +284,10 @@ public final class TransactionHolds {
         }
 
         @Override
-        public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+        public void onFailure(boolean write, long slot, Failure failure) {
             failed++;
-            boolean mayBeFlushed = slot == FLUSHING && uncertain;
-            String why = reason.substring(reason.indexOf(": "));
-            client.onFailure(true, clientSlot, mayBeFlushed ? reason : "not applied" + why, mayBeFlushed);
+            boolean mayBeFlushed = slot == FLUSHING && failure.isUncertain();
+            client.onFailure(true, clientSlot, mayBeFlushed ? failure : Failure.notApplied(failure.reason()));
             answered();
         }
 
@@ -326,7 +327,7 @@ public final class TransactionHolds {
                 if (!holdEndedEarly) {
                     client.onResult(true, clientSlot, OK, 0, OK.length);
                 } else {
-                    client.onFailure(true, clientSlot, NOT_HELD, true);
+                    client.onFailure(true, clientSlot, NOT_HELD);
                 }
             }
         }

@@ -5,6 +5,7 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.mark.Marks;
+import io.ringleader.memcached.Failure;
 import io.ringleader.store.Ballot.Outcome;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Notice;
@@ -288,22 +289,21 @@ final class TwoPhaseCommit implements ResultHandler {
     }
 
     @Override
-    public void onFailure(boolean write, long slot, String reason, boolean mayBeDone) {
+    public void onFailure(boolean write, long slot, Failure failure) {
         int i = (int) slot;
         byte failed = participants[i].inFlight;
         require(failed != NONE, "only a request in flight can fail");
-        if (failed == Op.PREPARE && !mayBeDone && !attempts.isMine(id)) {
+        if (failed == Op.PREPARE && !failure.isUncertain() && !attempts.isMine(id)) {
             // The PREPARE had to keep the old incarnation of this process. Another attempt will have the new one.
             participants[i].inFlight = NONE;
             onVote(i, Vote.BUSY, 0);
             return;
         }
-        // the request writes its own text before the colon
-        failure = Optional.of(reason.substring(reason.indexOf(": ") + 2));
+        this.failure = Optional.of(failure.reason());
         if (failed != Op.PREPARE) {
             Marks.reached("the outcome of a transaction does not reach a participant");
             attempts.later(() -> send(i, failed));
-        } else if (!mayBeDone) {
+        } else if (!failure.isUncertain()) {
             participants[i].inFlight = NONE;
             onVote(i, Vote.NOTHING, NO_PART);
         } else if (partitions.length == 1) {

@@ -3,6 +3,7 @@ package io.ringleader.node.admin;
 import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.Loop;
+import io.ringleader.memcached.Failure;
 import io.ringleader.node.apply.StoreHost;
 import java.util.stream.IntStream;
 
@@ -46,7 +47,7 @@ final class CatchUp implements ResultHandler {
     }
 
     @Override
-    public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+    public void onFailure(boolean write, long slot, Failure failure) {
         arrived();
     }
 

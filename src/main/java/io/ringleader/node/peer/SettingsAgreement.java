@@ -15,6 +15,7 @@ import io.ringleader.gateway.SettingsInForce;
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
+import io.ringleader.memcached.Failure;
 import io.ringleader.net.peer.Feature;
 import io.ringleader.net.peer.Peers;
 import io.ringleader.node.apply.CacheMessage;
@@ -340,7 +341,7 @@ public final class SettingsAgreement {
             }
 
             @Override
-            public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+            public void onFailure(boolean write, long slot, Failure failure) {
                 isProposing = false;
             }
         };

@@ -7,6 +7,7 @@ import io.ringleader.gateway.session.NodeQueries;
 import io.ringleader.gateway.session.OpenSession;
 import io.ringleader.gateway.session.SessionState;
 import io.ringleader.loop.Clock;
+import io.ringleader.memcached.Failure;
 import io.ringleader.memcached.MemcachedNames;
 import io.ringleader.memcached.StatsLines;
 import io.ringleader.memcached.StatsWriter;
@@ -29,7 +30,7 @@ import java.util.function.Function;
 /** Answers the commands of {@link NodeQueries} with facts from several loops. */
 public final class Statistics implements NodeQueries {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
-    private static final String NO_ANSWER = "not read: a thread of this node does not answer";
+    private static final Failure NO_ANSWER = Failure.notRead("a thread of this node does not answer");
 
     private final NodeParts parts;
     private final Environment env;
@@ -127,7 +128,7 @@ public final class Statistics implements NodeQueries {
 
     /** Replies with an error if other loops do not answer within the command timeout. */
     private void inTime(StatsWriter writer, Consumer<byte[]> reply, Consumer<Consumer<byte[]>> asking) {
-        questions.ask(asking, reply, () -> reply.accept(written(out -> writer.failure(NO_ANSWER, out))));
+        questions.ask(asking, reply, () -> reply.accept(written(out -> writer.failure(NO_ANSWER.text(), out))));
     }
 
     private byte[] transactions(StoreHost.StoreFacts stores, StatsWriter writer) {

@@ -10,6 +10,7 @@ import io.ringleader.gateway.transaction.Coordinator;
 import io.ringleader.gateway.transaction.LockTimes;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
+import io.ringleader.memcached.Failure;
 import io.ringleader.store.Ballot;
 import io.ringleader.store.Ballot.Outcome;
 import io.ringleader.store.Unsettled;
@@ -192,7 +193,7 @@ public final class TransactionResolver implements ClusterListener {
          * the leader of its partition will try again.
          */
         @Override
-        public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
+        public void onFailure(boolean write, long slot, Failure failure) {
             if (slot >> Integer.SIZE == told) {
                 Marks.reached("ending the transaction of another node fails");
                 failed = true;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.gateway.BatchRequest;
 import io.ringleader.gateway.BatchResult;
 import io.ringleader.gateway.BatchResult.Status;
+import io.ringleader.memcached.Failure;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.ClientSide.Client;
@@ -146,7 +147,7 @@ class RouterTest extends RouterHarness {
         Encodable end = out -> TransactionCommands.forget(out, new TransactionId(1, 5, 1), false);
         ResultHandler sendsMore = new ResultHandler() {
             @Override
-            public void onFailure(boolean write, long slot, String reason, boolean mayBeDone) {
+            public void onFailure(boolean write, long slot, Failure failure) {
                 side.router.askTransaction(1, end, 1, 0, ResultHandler.IGNORE, 0);
             }
         };
@@ -290,8 +291,8 @@ class RouterTest extends RouterHarness {
             }
 
             @Override
-            public void onFailure(boolean write, long slot, String reason, boolean uncertain) {
-                heard.add(reason);
+            public void onFailure(boolean write, long slot, Failure failure) {
+                heard.add(failure.text());
             }
         };
         long sinceNanos = side.world.monotonicNanos() - millis * 1_000_000L;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.budget.Budget;
 import io.ringleader.gateway.BatchResult;
 import io.ringleader.gateway.BatchResult.Status;
+import io.ringleader.memcached.Failure;
 import io.ringleader.node.Bank;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
@@ -275,8 +276,8 @@ class TwoPhaseCommitTest {
             }
 
             @Override
-            public void onFailure(String reason, boolean uncertain) {
-                failures.add(reason);
+            public void onFailure(Failure failure) {
+                failures.add(failure.text());
             }
         });
         side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS);
