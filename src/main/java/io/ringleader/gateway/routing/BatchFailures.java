@@ -26,7 +26,7 @@ final class BatchFailures {
         if (batch.queue.write && clock.monotonicNanos() - batch.deadlineNanos >= 0) {
             failAll(batch, subject() + " could not send the command in time");
         } else if (batch.hasGivenUpWrite()) {
-            batch.takeOut(Batch.Waiting::isGivenUp, settings).failAll(true, ResultHandler.GIVEN_UP);
+            batch.aside.takeOut(Batch.Waiting::isGivenUp, settings).failAll(true, ResultHandler.GIVEN_UP);
         }
     }
 
@@ -40,7 +40,7 @@ final class BatchFailures {
             queue.endBatch();
         }
         for (Batch batch : queue.late(nowNanos)) {
-            require(!queue.write || batch.attempts == 0, "a waiting batch of writes was never sent");
+            require(!queue.write || batch.attempts.count == 0, "a waiting batch of writes was never sent");
             queue.sealed.remove(batch);
             failAll(batch, "earlier commands for it are still waiting (" + reason + ")");
         }
@@ -48,16 +48,16 @@ final class BatchFailures {
 
     /** Fails the deferred commands that have timed out between two tries. */
     void expireDeferred(PartitionQueue queue, long nowNanos, String reason) {
-        for (Batch.Command late : queue.deferred.takeLate(nowNanos, settings)) {
+        for (SteppingAside.Command late : queue.deferred.takeLate(nowNanos, settings)) {
             failAll(
-                    Batch.of(queue, List.of(late), settings),
+                    SteppingAside.batchOf(queue, List.of(late), settings),
                     "earlier commands for it are still waiting (" + reason + ")");
         }
     }
 
     void failInFlight(Batch batch, String reason) {
-        if (batch.awaitsResult()) {
-            batch.onOutcomeUnknown();
+        if (batch.attempts.awaitsResult()) {
+            batch.attempts.onOutcomeUnknown();
         }
         batch.queue.onFailed(batch);
         failAll(batch, reason);

@@ -2,7 +2,7 @@ package io.ringleader.gateway.routing;
 
 import static io.ringleader.invariant.Invariant.expect;
 
-import io.ringleader.gateway.routing.Batch.Command;
+import io.ringleader.gateway.routing.SteppingAside.Command;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.command.ChannelIds;
@@ -86,23 +86,24 @@ final class DeferredCommands {
         if (clients.isEmpty() && keys.isEmpty()) {
             return;
         }
-        Set<ResultHandler> taken = batch.clientsOf(each -> hasClient(each.handler()) || keys.contains(each.keyHash()));
+        Set<ResultHandler> taken =
+                batch.aside.clientsOf(each -> hasClient(each.handler()) || keys.contains(each.keyHash()));
         List<Command> commands = new ArrayList<>(earlier);
         if (!taken.isEmpty()) {
             Marks.reached("a client steps aside");
-            commands.addAll(batch.takeCommands(each -> taken.contains(each.handler())));
+            commands.addAll(batch.aside.takeCommands(each -> taken.contains(each.handler())));
             // Suppose thousands of clients arrive for a locked key: a search for each of them would take quadratic
             // time.
             hasChanged |= clients.addAll(taken) && commands.stream().anyMatch(each -> mayBeginBatch(each.keyHash()));
         }
-        waiting.addAll(batch.isDeferred ? 0 : waiting.size(), commands);
+        waiting.addAll(batch.aside.isDeferred ? 0 : waiting.size(), commands);
         commands.forEach(each -> each.client().onSteppedAside(queue.partition));
     }
 
     /** Called when the partition has stopped at the first unanswered command of the batch. */
     void onStopped(Batch rest, int answered, long nowNanos) {
         retries.add(new Retry(rest.channel, rest.keyHash(), keys.isStuck(rest.keyHash())));
-        keys.onStopped(rest.keyHash(), rest.isRetry && answered == 0, nowNanos);
+        keys.onStopped(rest.keyHash(), rest.aside.isRetry && answered == 0, nowNanos);
         clients.add(rest.handler());
         queue.clearChannel(rest.channel);
         hasChanged = true;
@@ -163,7 +164,7 @@ final class DeferredCommands {
             Retry retry = retries.remove(0);
             Batch batch = retry(retry.key, clock.monotonicNanos(), settings);
             if (batch != null) {
-                batch.markRetry(retry.channel);
+                batch.aside.markRetry(retry.channel);
                 return batch;
             } else if (retry.wasStuck) {
                 letOthersPass(retry.key);
@@ -219,7 +220,7 @@ final class DeferredCommands {
     /** Returns whether a batch in flight waits for this key. Later commands for the key must not pass that batch. */
     private boolean isAwaited(long key) {
         for (Batch batch : queue.inFlight) {
-            if (batch.isDeferred && batch.keyHash() == key && (batch.isRetry || keys.isStuck(key))) {
+            if (batch.aside.isDeferred && batch.keyHash() == key && (batch.aside.isRetry || keys.isStuck(key))) {
                 return true;
             }
         }
@@ -233,13 +234,13 @@ final class DeferredCommands {
     }
 
     private int stuckBatches(boolean areRetries) {
-        return countInFlight(batch -> batch.isRetry == areRetries && keys.isStuck(batch.keyHash()));
+        return countInFlight(batch -> batch.aside.isRetry == areRetries && keys.isStuck(batch.keyHash()));
     }
 
     private int countInFlight(Predicate<Batch> counts) {
         int count = 0;
         for (Batch batch : queue.inFlight) {
-            count += batch.isDeferred && counts.test(batch) ? 1 : 0;
+            count += batch.aside.isDeferred && counts.test(batch) ? 1 : 0;
         }
         return count;
     }
@@ -247,7 +248,7 @@ final class DeferredCommands {
     private Set<ResultHandler> clientsInFlight() {
         Set<ResultHandler> found = new HashSet<>();
         queue.inFlight.stream()
-                .filter(batch -> batch.isDeferred)
+                .filter(batch -> batch.aside.isDeferred)
                 .forEach(batch -> found.addAll(batch.waitingHandlers()));
         return found;
     }
@@ -278,7 +279,7 @@ final class DeferredCommands {
         Choice(long nowNanos, RouterSettings settings) {
             this.nowNanos = nowNanos;
             this.settings = settings;
-            mustBeSmall = countInFlight(batch -> batch.returnsLargeValues && !keys.isStuck(batch.keyHash())) > 0;
+            mustBeSmall = countInFlight(batch -> batch.aside.returnsLargeValues && !keys.isStuck(batch.keyHash())) > 0;
         }
 
         boolean isEmpty() {
@@ -337,8 +338,8 @@ final class DeferredCommands {
             if (isEmpty()) {
                 return null;
             }
-            Batch batch = Batch.of(queue, chosen, settings);
-            batch.markDeferred(valueBytes >= settings.joiningMaxBytes());
+            Batch batch = SteppingAside.batchOf(queue, chosen, settings);
+            batch.aside.markDeferred(valueBytes >= settings.joiningMaxBytes());
             batch.useChannel(queue.freeChannel());
             return batch;
         }

@@ -53,7 +53,7 @@ public final class Incarnation {
      * @param highest the highest incarnation of this node that the partition knows
      */
     boolean tryRenew(Batch batch, long highest) {
-        if (batch.uncertain || batch.keptIncarnation != 0) {
+        if (batch.attempts.uncertain || batch.keptIncarnation != 0) {
             return false;
         }
         if (isOutdated(batch)) {
@@ -68,7 +68,7 @@ public final class Incarnation {
 
     /** Returns whether the batch has an old incarnation, and may get the current one because no copy was applied. */
     boolean needsNewHeader(Batch batch) {
-        return batch.queue.write && !batch.uncertain && isOutdated(batch);
+        return batch.queue.write && !batch.attempts.uncertain && isOutdated(batch);
     }
 
     private boolean isOutdated(Batch batch) {

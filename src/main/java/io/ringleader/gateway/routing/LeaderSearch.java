@@ -15,8 +15,6 @@ import java.util.OptionalInt;
  */
 public final class LeaderSearch {
     private static final OptionalInt NOT_NOW = OptionalInt.empty();
-    /** A follower that serves nothing takes at most about 5 % of the time of a proxy's client. */
-    private static final int AVOIDED_PER_LOST = 20;
 
     private final int self;
     private final Routes routes;
@@ -70,14 +68,15 @@ public final class LeaderSearch {
 
     /** Called when the last target has served the batch. Later batches take the same way. */
     void onServed(Batch batch) {
-        if (!batch.atNearReplica) {
-            leaders[batch.partition()] = batch.target;
+        BatchAttempts attempts = batch.attempts;
+        if (!attempts.atNearReplica) {
+            leaders[batch.partition()] = attempts.target;
             if (routes.hasZoneOfProxy()) {
-                roundTrips.onServed(batch.target, batch.attemptAgeNanos(clock.monotonicNanos()));
+                roundTrips.onServed(attempts.target, attempts.ageNanos(clock.monotonicNanos()));
             }
         }
-        if (batch.via != Servers.NO_NODE) {
-            routes.foundDetour(batch.target, batch.via);
+        if (attempts.via != Servers.NO_NODE) {
+            routes.foundDetour(attempts.target, attempts.via);
         }
     }
 
@@ -86,8 +85,8 @@ public final class LeaderSearch {
     /** Writes go to the leader. Reads go to a nearer replica if there is one. */
     int firstTarget(Batch batch) {
         int near = routes.nearReplica(batch, leaders[batch.partition()]);
-        batch.setAtNearReplica(near != Servers.NO_NODE, routes.hasZoneOfProxy());
-        return batch.atNearReplica ? near : leaderOrCandidate(batch);
+        batch.attempts.setAtNearReplica(near != Servers.NO_NODE, routes.hasZoneOfProxy());
+        return batch.attempts.atNearReplica ? near : leaderOrCandidate(batch);
     }
 
     /** Prefers the known leader. After a change of the ring, a search among the ring's nodes could take seconds. */
@@ -98,21 +97,21 @@ public final class LeaderSearch {
 
     /** Returns the target that was chosen before the backoff, unless it has become unreachable. */
     int targetAfterBackoff(Batch batch) {
-        return routes.checkReach(batch, batch.target) ? batch.target : routes.nextCandidate(batch);
+        return routes.checkReach(batch, batch.attempts.target) ? batch.attempts.target : routes.nextCandidate(batch);
     }
 
     boolean isResultOverdue(Batch batch, long nowNanos) {
-        long maxNanos = batch.isInZone()
-                ? roundTrips.followerWaitNanos(leaders[batch.partition()], batch.isDeferred)
+        long maxNanos = batch.attempts.isInZone()
+                ? roundTrips.followerWaitNanos(leaders[batch.partition()], batch.aside.isDeferred)
                 : settings.attemptNanos(batch.bytes.length);
-        return batch.awaitsResult() && batch.attemptAgeNanos(nowNanos) >= maxNanos;
+        return batch.attempts.awaitsResult() && batch.attempts.ageNanos(nowNanos) >= maxNanos;
     }
 
     /** Gives up the attempt that got no result in time, and chooses another node. */
     OptionalInt targetAfterTimeout(Batch batch) {
-        batch.timeOutAttempt("node " + batch.target + " does not answer");
-        if (batch.atNearReplica) {
-            avoidNearReplica(batch);
+        batch.attempts.timeOut("node " + batch.attempts.target + " does not answer");
+        if (batch.attempts.atNearReplica) {
+            routes.avoided.onNearReplicaFailed(batch);
             return leaveNearReplica(batch, leaders[batch.partition()]);
         }
         routes.missed(batch);
@@ -121,12 +120,13 @@ public final class LeaderSearch {
 
     /** Gives up the attempt at the old leader. Changes nothing if the batch needs no new leader, or cannot reach it. */
     OptionalInt targetAfterElection(Batch batch, int leader) {
-        boolean isAtRightNode = batch.atNearReplica || (batch.awaitsResult() && batch.target == leader);
+        BatchAttempts attempts = batch.attempts;
+        boolean isAtRightNode = attempts.atNearReplica || (attempts.awaitsResult() && attempts.target == leader);
         if (isAtRightNode || !routes.checkReach(batch, leader)) {
             return NOT_NOW;
         }
-        if (batch.awaitsResult()) {
-            batch.giveUpAttempt("node " + batch.target + " leads no more");
+        if (attempts.awaitsResult()) {
+            attempts.giveUp("node " + attempts.target + " leads no more");
         }
         return OptionalInt.of(leader);
     }
@@ -137,29 +137,30 @@ public final class LeaderSearch {
      * followers would cost seconds each time. Reads stay where they are, because a follower that lags also answers BUSY.
      */
     OptionalInt targetAfterLateBusy(Batch batch) {
-        int busy = batch.lateTarget;
+        int busy = batch.attempts.lateTarget;
         if (busy == Servers.NO_NODE || !batch.queue.write || clock.monotonicNanos() - batch.deadlineNanos >= 0) {
             return NOT_NOW;
         }
-        batch.reached(busy);
+        routes.avoided.onReached(batch, busy);
         OptionalInt target = targetAfterElection(batch, busy);
-        batch.onError("node " + busy + " is busy, or was paused");
+        batch.attempts.onError("node " + busy + " is busy, or was paused");
         return target;
     }
 
     /** Called after NOT_LEADER or LOST, and after each refusal in a proxy's zone. The result may name the leader. */
     OptionalInt targetAfterRefusal(Batch batch, BatchResult result) {
-        if (batch.atNearReplica) {
+        BatchAttempts attempts = batch.attempts;
+        if (attempts.atNearReplica) {
             return onRefusalOfNearReplica(batch, result);
         }
         if (result.status() == BatchResult.Status.LOST) {
-            batch.onOutcomeUnknown();
+            attempts.onOutcomeUnknown();
         }
-        batch.onError("node " + batch.target + " does not lead");
+        attempts.onError("node " + attempts.target + " does not lead");
         int named = result.leader();
         if (named != Servers.NO_NODE && !routes.checkReach(batch, named)) {
             return relayTo(batch, named);
-        } else if (named != Servers.NO_NODE && named != batch.target) {
+        } else if (named != Servers.NO_NODE && named != attempts.target) {
             return redirectTo(batch, named);
         }
         tryAnotherLater(batch);
@@ -168,12 +169,12 @@ public final class LeaderSearch {
 
     private OptionalInt redirectTo(Batch batch, int leader) {
         leaders[batch.partition()] = leader;
-        batch.redirectTo(leader);
-        if (batch.attempts == 1) {
+        batch.attempts.redirectTo(leader);
+        if (batch.attempts.count == 1) {
             return OptionalInt.of(leader);
         }
         // Suppose two nodes name each other as the leader: without a pause, the batch would go back and forth.
-        batch.backOffBriefly(clock.monotonicNanos());
+        batch.attempts.backOffBriefly(clock.monotonicNanos());
         return NOT_NOW;
     }
 
@@ -182,57 +183,45 @@ public final class LeaderSearch {
      * should pass the batch on. If that node was itself reached through a relay, the relay searches for a way.
      */
     private OptionalInt relayTo(Batch batch, int leader) {
-        if (batch.target == self || batch.target == leader || batch.followsHint) {
+        BatchAttempts attempts = batch.attempts;
+        if (attempts.target == self || attempts.target == leader || attempts.followsHint) {
             tryAnotherLater(batch);
             return NOT_NOW;
         }
-        batch.followHintVia(batch.firstHop());
+        attempts.followHintVia(attempts.firstHop());
         return OptionalInt.of(leader);
     }
 
     void onUnreachable(Batch batch) {
-        batch.onError("node " + batch.target + " is unreachable");
+        batch.attempts.onError("node " + batch.attempts.target + " is unreachable");
         routes.missed(batch);
         tryAnotherLater(batch);
     }
 
     private void tryAnotherLater(Batch batch) {
-        if (leaders[batch.partition()] == batch.target) {
+        if (leaders[batch.partition()] == batch.attempts.target) {
             leaders[batch.partition()] = Servers.NO_NODE;
         }
-        batch.turnTo(leaderOrCandidate(batch));
-        batch.backOff(clock.monotonicNanos());
+        batch.attempts.turnTo(leaderOrCandidate(batch));
+        batch.attempts.backOff(clock.monotonicNanos());
     }
 
     // ---- reads that a near replica has not served
 
     private OptionalInt onRefusalOfNearReplica(Batch batch, BatchResult result) {
-        batch.onError("the replica of node " + batch.target + " cannot serve reads now");
+        batch.attempts.onError("the replica of node " + batch.attempts.target + " cannot serve reads now");
         boolean namesLeader = result.leader() != Servers.NO_NODE;
         // If only an item is due to expire, the replica can still serve other reads.
         boolean isItemDue = result.status() == BatchResult.Status.LOST && namesLeader;
         if (!isItemDue) {
-            avoidNearReplica(batch);
+            routes.avoided.onNearReplicaFailed(batch);
         }
         // Suppose the near replica is new and still empty: it names no leader, although this router may know one.
         return leaveNearReplica(batch, namesLeader ? result.leader() : leaders[batch.partition()]);
     }
 
-    /**
-     * A proxy also avoids the whole node, for a multiple of the time that the batch has lost there. Suppose the node lags:
-     * otherwise a client that reads all partitions in turn would lose this time with each read.
-     */
-    private void avoidNearReplica(Batch batch) {
-        long nowNanos = clock.monotonicNanos();
-        batch.queue.avoidNearReplica(nowNanos + settings.attemptNanos());
-        if (batch.isInZone()) {
-            long lostNanos = Math.min(batch.attemptAgeNanos(nowNanos), settings.zoneAttemptNanos());
-            routes.avoidInZone(batch.target, nowNanos + AVOIDED_PER_LOST * lostNanos);
-        }
-    }
-
     private OptionalInt leaveNearReplica(Batch batch, int leader) {
-        batch.leaveNearReplica();
+        batch.attempts.leaveNearReplica();
         if (leader != Servers.NO_NODE && routes.checkReach(batch, leader)) {
             leaders[batch.partition()] = leader;
             return OptionalInt.of(leader);
@@ -265,11 +254,11 @@ public final class LeaderSearch {
         routes.reached(node);
         for (PartitionQueue queue : queues) {
             for (Batch batch : queue.inFlight) {
-                batch.reached(node);
+                routes.avoided.onReached(batch, node);
                 // Suppose the node got the request, but had no connection back: it has dropped the result.
-                if (batch.awaitsResultFrom(node)) {
-                    batch.giveUpAttempt("node " + node + " could not answer");
-                    batch.backOff(clock.monotonicNanos());
+                if (batch.attempts.awaitsResultFrom(node)) {
+                    batch.attempts.giveUp("node " + node + " could not answer");
+                    batch.attempts.backOff(clock.monotonicNanos());
                 }
             }
         }
@@ -282,8 +271,8 @@ public final class LeaderSearch {
                 leaders[queue.partition] = Servers.NO_NODE;
             }
             for (Batch batch : queue.inFlight) {
-                if (batch.awaitsResultFrom(node)) {
-                    batch.timeOutAttempt(error);
+                if (batch.attempts.awaitsResultFrom(node)) {
+                    batch.attempts.timeOut(error);
                     routes.missed(batch);
                     tryAnotherLater(batch);
                 }

@@ -37,7 +37,7 @@ final class OldLocks {
         sinceNanos[partition] = Math.min(sinceNanos[partition], watchedSinceNanos);
         // The first tries do not show how long another try takes: a restarted leader may have applied its log
         // meanwhile.
-        long tookNanos = batch.attemptAgeNanos(nowNanos);
+        long tookNanos = batch.attempts.ageNanos(nowNanos);
         long tryNanos = nowNanos - tookNanos < sinceNanos[partition] ? 0 : tookNanos;
         // A write that timed out during another try would have an unknown outcome.
         long neededNanos = 2 * (PAUSE_NANOS + tryNanos) + timeoutNanos / 20;

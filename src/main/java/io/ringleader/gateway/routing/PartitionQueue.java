@@ -68,12 +68,6 @@ final class PartitionQueue {
      */
     long sequence;
 
-    /**
-     * Until this time, reads are not sent to the {@linkplain Routes#nearReplica near replica}, because that replica
-     * could not serve an earlier read.
-     */
-    long avoidNearReplicaUntilNanos = Long.MIN_VALUE;
-
     /** Stays empty for entries of transactions, which wait for no lock. */
     final DeferredCommands deferred = new DeferredCommands(this);
     /** One bit for each channel that needs another batch, see {@link #clearChannel}. */
@@ -117,10 +111,6 @@ final class PartitionQueue {
 
     void markClean() {
         dirty = false;
-    }
-
-    void avoidNearReplica(long untilNanos) {
-        avoidNearReplicaUntilNanos = untilNanos;
     }
 
     /** Completes the header of a batch of writes. The batch gets the next number of this queue. */
@@ -186,7 +176,7 @@ final class PartitionQueue {
         }
         long joiningMaxBytes = hasChannels ? settings.joiningMaxBytes() : 0;
         Batch next = deferred.takeRetry(clock, settings);
-        if (next == null && !sealed.isEmpty() && sealed.peek().isRest) {
+        if (next == null && !sealed.isEmpty() && sealed.peek().aside.isRest) {
             // A node reports a further locked key at once, but only to the first batch that meets the key.
             next = takeUsual(joiningMaxBytes);
         }
@@ -205,7 +195,8 @@ final class PartitionQueue {
      */
     private boolean mayUseAnotherChannel() {
         for (Batch batch : inFlight) {
-            if (batch.uncertain || (batch.isDeferred && !batch.isInFirstDirectAttempt() && batch.hasGivenUpWrite())) {
+            if (batch.attempts.uncertain
+                    || (batch.aside.isDeferred && !batch.attempts.isFirstAndDirect() && batch.hasGivenUpWrite())) {
                 return false;
             }
         }
@@ -226,7 +217,8 @@ final class PartitionQueue {
         int channels = channelsToClear & (isAnyWaiting ? ~1 : ~0); // the next batch will take channel 0
         return channels == 0
                 ? null
-                : Batch.empty(this, Integer.numberOfTrailingZeros(channels), clock.monotonicNanos(), settings);
+                : SteppingAside.emptyBatch(
+                        this, Integer.numberOfTrailingZeros(channels), clock.monotonicNanos(), settings);
     }
 
     /** Returns the lowest channel that no batch in flight uses. */
@@ -281,8 +273,8 @@ final class PartitionQueue {
      * would miss the moment in which its key is free, and would starve.
      */
     private boolean isOnUsualRoute(Batch batch) {
-        return batch.isInFirstDirectAttempt()
-                || (ofTransactions && batch.isInFirstAttempt() && !batch.hasGivenUpWrite());
+        return batch.attempts.isFirstAndDirect()
+                || (ofTransactions && batch.attempts.isFirst() && !batch.hasGivenUpWrite());
     }
 
     /**
@@ -290,8 +282,8 @@ final class PartitionQueue {
      * the client then sets another value: the first set must not take effect after the second set.
      */
     void onFailed(Batch batch) {
-        needsFence |= write && batch.uncertain;
-        if (write && batch.uncertain) {
+        needsFence |= write && batch.attempts.uncertain;
+        if (write && batch.attempts.uncertain) {
             fencingSequence = Math.max(fencingSequence, batch.sequence + DuplicateTable.FENCE);
         }
     }
@@ -312,7 +304,7 @@ final class PartitionQueue {
             require(!hasClientOf(next.waitingHandlers(), Stream.of(batch)), "no batch can overtake its own client");
         }
         require(
-                next.isDeferred || next.waitingHandlers().stream().noneMatch(deferred::hasClient),
+                next.aside.isDeferred || next.waitingHandlers().stream().noneMatch(deferred::hasClient),
                 "no command passes a deferred command of its client");
     }
 
@@ -412,7 +404,7 @@ final class PartitionQueue {
 
     /** Returns why the waiting batches are not sent. Their clients read this text after a timeout. */
     String reasonForWaiting() {
-        return inFlight.isEmpty() ? "a transaction may hold the key" : inFlight.get(0).lastError;
+        return inFlight.isEmpty() ? "a transaction may hold the key" : inFlight.get(0).attempts.lastError;
     }
 
     /** Called after a command was added. */
@@ -425,7 +417,7 @@ final class PartitionQueue {
     /** Returns whether a batch was queued before the given time, and was never sent. */
     boolean hasWaitedSince(long nanos) {
         for (Batch batch : sealed) {
-            if (!batch.isRest) {
+            if (!batch.aside.isRest) {
                 return batch.queuedNanos < nanos;
             }
         }
@@ -455,18 +447,18 @@ final class PartitionQueue {
             return; // no other client waits
         }
         endBatch();
-        sealed.add(rest.takeOut(each -> each.handler() == client, settings));
+        sealed.add(rest.aside.takeOut(each -> each.handler() == client, settings));
     }
 
     /**
      * Called when the partition has stopped at a command that has to wait, or has refused commands for now. Empties the
      * batch: the waiting clients step aside, and the commands of the other clients become the next batch.
      */
-    void stepAside(Batch rest, List<Batch.Command> refused, RouterSettings settings) {
+    void stepAside(Batch rest, List<SteppingAside.Command> refused, RouterSettings settings) {
         long stoppedKey = rest.commandCount() == 0 ? 0 : rest.keyHash();
         deferred.takeWaitingClients(rest, refused);
         if (rest.commandCount() > 0) {
-            sealed.addFirst(rest.takeOut(each -> true, settings));
+            sealed.addFirst(rest.aside.takeOut(each -> true, settings));
         } else if (!write && stoppedKey != 0) {
             deferred.letOthersPass(stoppedKey); // it may be a long get
         }

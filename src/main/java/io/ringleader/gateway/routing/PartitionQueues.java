@@ -74,7 +74,7 @@ final class PartitionQueues implements Iterable<PartitionQueue> {
         PartitionQueue queue = batch.queue;
         queue.inFlight.remove(batch);
         touch(queue);
-        if (batch.isDeferred) {
+        if (batch.aside.isDeferred) {
             queue.deferred.recountClients();
         }
     }

@@ -1,5 +1,9 @@
 package io.ringleader.gateway.routing;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.isAudited;
+import static io.ringleader.invariant.Invariant.require;
+
 import io.ringleader.gateway.BatchRequest;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +23,8 @@ final class Requests {
 
     /** Returns the id for the next request of the batch. */
     long begin(Batch batch) {
-        long id = batch.isInZone() ? BatchRequest.idInZone(nextId) : nextId;
+        expect(!isAudited() || batch.queue.inFlight.contains(batch), "only a batch in flight is sent");
+        long id = batch.attempts.isInZone() ? BatchRequest.idInZone(nextId) : nextId;
         nextId++;
         batches.put(id, batch);
         return id;
@@ -27,7 +32,11 @@ final class Requests {
 
     /** Returns the batch that is answered; null if it has ended. */
     Batch answered(long id) {
-        return batches.remove(id);
+        Batch batch = batches.remove(id);
+        require(
+                !isAudited() || batch == null || batch.queue.inFlight.contains(batch),
+                "only a batch in flight has open requests");
+        return batch;
     }
 
     boolean isFor(long id, int partition) {
@@ -37,7 +46,7 @@ final class Requests {
 
     /** From now on, no result of a request with the present bytes of the batch counts. */
     void end(Batch batch) {
-        batch.endRequests(batches.keySet());
+        batch.attempts.endRequests(batches.keySet());
     }
 
     int size() {

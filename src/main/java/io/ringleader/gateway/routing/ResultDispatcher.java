@@ -27,7 +27,7 @@ public final class ResultDispatcher {
      * @param refused the commands among them that had no effect, and must be sent again
      * @param endsWithOldLock whether a write has met an old lock. A store executes no later write of such a batch
      */
-    record Dispatched(int count, List<Batch.Command> refused, boolean endsWithOldLock) {}
+    record Dispatched(int count, List<SteppingAside.Command> refused, boolean endsWithOldLock) {}
 
     ResultDispatcher(OldLocks oldLocks) {
         this.oldLocks = oldLocks;
@@ -36,7 +36,7 @@ public final class ResultDispatcher {
     /** Gives the result of each command to the handler of the command, and removes these commands from the batch. */
     Dispatched dispatch(Batch batch, BatchResult result, long nowNanos) {
         int count = Math.min(result.answered(), batch.commandCount());
-        List<Batch.Command> refused = new ArrayList<>();
+        List<SteppingAside.Command> refused = new ArrayList<>();
         int[] offsets = null; // computed at the first refusal, because most batches have none
         boolean hasOldLock = false;
         results.reset(result.results(), 0, result.results().length);
@@ -48,14 +48,14 @@ public final class ResultDispatcher {
             }
             boolean isLocked = results.code() == Result.LOCKED;
             hasOldLock |= isLocked;
-            if (batch.isDeferred && !isLocked) {
+            if (batch.aside.isDeferred && !isLocked) {
                 batch.queue.deferred.keys.onServed(batch.keyHash());
             }
             if (isLocked ? oldLocks.onRefusal(batch, nowNanos) : results.code() == Result.DEFERRED) {
                 Marks.reached("a command is deferred");
                 offsets = offsets == null ? offsetsOfCommands(batch, count) : offsets;
-                long untilNanos = isLocked ? nowNanos + OldLocks.PAUSE_NANOS : Batch.Command.NO_PAUSE;
-                refused.add(batch.takeFirst(offsets[index], offsets[index + 1], untilNanos));
+                long untilNanos = isLocked ? nowNanos + OldLocks.PAUSE_NANOS : SteppingAside.Command.NO_PAUSE;
+                refused.add(batch.aside.takeFirst(offsets[index], offsets[index + 1], untilNanos));
             } else {
                 answer(batch, result, index, resultAt, nowNanos);
             }

@@ -30,12 +30,11 @@ public final class Routes {
     private record Detour(int via, long untilNanos) {}
 
     public final Outages outages;
+    final AvoidedReplicas avoided;
 
     final int self;
     private Ring ring;
     private final Clock clock;
-    /** How long a batch avoids a node that did not answer it. */
-    private final long avoidNanos;
     /**
      * How long requests for a node take a detour after the node did not answer on an open connection. Then the direct
      * connection is tried again. While the node cannot be reached directly, the detour has no time limit.
@@ -47,8 +46,6 @@ public final class Routes {
     private String zoneOfProxy;
     /** The nodes in the zone of this gateway; empty without {@link #readInZone}. */
     private final Set<Integer> sameZone = new TreeSet<>();
-    /** By node in {@link #sameZone}: until when a proxy does not read at its followers. */
-    private final Map<Integer, Long> avoidedUntilNanos = new HashMap<>();
     /** This gateway, and all nodes that it reaches directly: they are connected and not silent. */
     private final Set<Integer> connected = new TreeSet<>();
 
@@ -67,7 +64,7 @@ public final class Routes {
         this.self = self;
         this.clock = clock;
         outages = new Outages(clock);
-        avoidNanos = settings.attemptNanos();
+        avoided = new AvoidedReplicas(ring.partitions(), clock, settings);
         detourNanos = settings.commandTimeoutNanos();
         connected.add(self);
         unconnected = List.of(self);
@@ -101,7 +98,7 @@ public final class Routes {
                 sameZone.add(node);
             }
         });
-        avoidedUntilNanos.keySet().retainAll(sameZone);
+        avoided.onZone(sameZone);
         if (hasZoneOfProxy() && sameZone.isEmpty()) {
             log.warn(
                     "No node is in the zone \"{}\" (--zone), so this proxy sends all reads to the leaders. {}",
@@ -135,7 +132,7 @@ public final class Routes {
      * recently not answered this batch, only a detour counts.
      */
     boolean checkReach(Batch batch, int node) {
-        boolean direct = reaches(node) && !batch.avoids(node, clock.monotonicNanos());
+        boolean direct = reaches(node) && !avoided.byBatch(batch, node);
         return direct || via(node) != Servers.NO_NODE;
     }
 
@@ -146,9 +143,10 @@ public final class Routes {
      * the remaining nodes, in turn.
      */
     int nextCandidate(Batch batch) {
+        BatchAttempts attempts = batch.attempts;
         int partition = batch.partition();
         Integer former = formerLeaders.get(partition);
-        if (batch.attempts > 0
+        if (attempts.count > 0
                 && former != null
                 && !ring.replicas(partition).contains(former)
                 && checkReach(batch, former)) {
@@ -156,7 +154,7 @@ public final class Routes {
         }
         // Attempts that followed a hint take no turn. Suppose two replicas still name an old leader: the attempts at
         // this old leader could otherwise take all turns of the only replica that knows the new leader.
-        int turn = batch.attempts - batch.hints;
+        int turn = attempts.count - attempts.hints;
         int outsider = turn % OUTSIDER_PERIOD == OUTSIDER_PERIOD - 1 ? outsider(partition) : Servers.NO_NODE;
         if (outsider != Servers.NO_NODE) {
             return outsider;
@@ -165,7 +163,7 @@ public final class Routes {
         int first = turn - turn / OUTSIDER_PERIOD; // otherwise the fifth of five replicas would never have a turn
         for (int i = 0; i < replicas.size(); i++) {
             int next = replicas.get((first + i) % replicas.size());
-            if (checkReach(batch, next) || (batch.attempts >= ATTEMPTS_BEFORE_RELAYS && !reaches(next))) {
+            if (checkReach(batch, next) || (attempts.count >= ATTEMPTS_BEFORE_RELAYS && !reaches(next))) {
                 return next;
             }
         }
@@ -174,10 +172,10 @@ public final class Routes {
 
     /** Notes that the batch is sent to the target now, and returns the relay; {@code Servers.NO_NODE} if it needs none. */
     int beginAttempt(Batch batch, int target) {
-        if (batch.attempts > 0) {
+        if (batch.attempts.count > 0) {
             onRetry(batch.partition(), target);
         }
-        return batch.hintedRelay == Servers.NO_NODE ? relayFor(target) : batch.hintedRelay;
+        return batch.attempts.hintedRelay == Servers.NO_NODE ? relayFor(target) : batch.attempts.hintedRelay;
     }
 
     /**
@@ -219,7 +217,7 @@ public final class Routes {
                 || leader == Servers.NO_NODE
                 || leader == self
                 || (hasZoneOfProxy() && batch.needsLeader())
-                || clock.monotonicNanos() < queue.avoidNearReplicaUntilNanos) {
+                || avoided.nearReplicaOf(queue.partition)) {
             return Servers.NO_NODE;
         }
         List<Integer> replicas = ring.replicas(queue.partition);
@@ -227,19 +225,11 @@ public final class Routes {
             return self;
         }
         for (int node : sameZone.contains(leader) ? List.<Integer>of() : replicas) {
-            if (sameZone.contains(node) && reaches(node) && !isAvoided(node)) {
+            if (sameZone.contains(node) && reaches(node) && !avoided.followersOn(node)) {
                 return node;
             }
         }
         return Servers.NO_NODE;
-    }
-
-    void avoidInZone(int node, long untilNanos) {
-        avoidedUntilNanos.merge(node, untilNanos, Math::max);
-    }
-
-    private boolean isAvoided(int node) {
-        return clock.monotonicNanos() < avoidedUntilNanos.getOrDefault(node, Long.MIN_VALUE);
     }
 
     void lost(int node) {
@@ -292,12 +282,13 @@ public final class Routes {
      * directly, it avoids the target for a while. If another node passed it on, this detour is no longer used.
      */
     void missed(Batch batch) {
-        if (batch.via == Servers.NO_NODE) {
-            batch.avoidTarget(clock.monotonicNanos() + avoidNanos);
-        } else if (via(batch.target) == batch.via) {
-            detours.remove(batch.target);
-        } else if (relayFor(batch.target) == batch.via) {
-            failedRelays.merge(batch.target, 1, Integer::sum);
+        BatchAttempts attempts = batch.attempts;
+        if (attempts.via == Servers.NO_NODE) {
+            avoided.onNoAnswer(batch);
+        } else if (via(attempts.target) == attempts.via) {
+            detours.remove(attempts.target);
+        } else if (relayFor(attempts.target) == attempts.via) {
+            failedRelays.merge(attempts.target, 1, Integer::sum);
         }
     }
 }

@@ -2,10 +2,27 @@
  * Sends commands to the leaders of their partitions and returns the results. {@link io.ringleader.gateway.routing.Router}
  * gathers commands into batches, and repeats a batch until its outcome is known or the time is up.
  *
- * <p>Read {@code ResultHandler} and {@code Router} first. Then follow a command: a {@code PartitionQueue} gathers it
- * into a {@code Batch}, {@code Requests} remembers the request, and {@code ResultDispatcher} gives the result to the
- * handler. The special cases are in {@code LeaderSearch}, {@code Routes}, {@code Incarnation}, {@code BatchFailures} and
- * {@code PartitionStatus}. {@code Readiness} uses the router to send commands of its own.
+ * <p>To follow a {@code set} or a {@code get}, read these classes:
+ *
+ * <pre>
+ *   ResultHandler             what the caller implements
+ *   Router                    gathers, sends, answers and repeats
+ *   PartitionQueue            fills the next batch, and decides when it leaves
+ *   Batch                     the commands that travel together
+ *   BatchAttempts, Requests   where a batch was sent, and which results may still come
+ *   ResultDispatcher          gives each result to its handler
+ * </pre>
+ *
+ * <p>Each special case has its own classes:
+ *
+ * <pre>
+ *   the leader is unknown            LeaderSearch
+ *   a node is unreachable or slow    Routes, AvoidedReplicas, RoundTrips
+ *   a key is locked                  DeferredCommands, SteppingAside, ContendedKeys, OldLocks
+ *   a command fails                  BatchFailures
+ *   this process has restarted       Incarnation
+ *   other parts watch the cluster    PartitionStatus, Readiness, Outages, ClusterListener
+ * </pre>
  *
  * <p>Only the client loop uses the classes of this package.
  */
