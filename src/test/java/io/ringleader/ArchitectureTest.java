@@ -111,9 +111,10 @@ class ArchitectureTest {
         arrows.put("node.replica", belowReplica);
         arrows.put("node.transaction", and(withRouter, "gateway.transaction"));
         arrows.put("node.peer", and(belowReplica, "node.cluster", "node.replica"));
+        arrows.put("node.repartition", and(belowReplica, "node.cluster"));
         List<String> belowAdmin =
                 and(belowNode, "node.cluster", "node.apply", "node.persist", "node.replica", "node.transaction");
-        arrows.put("node.admin", belowAdmin);
+        arrows.put("node.admin", and(belowAdmin, "node.repartition"));
         arrows.put("node.status", and(belowAdmin, "node.admin"));
         arrows.put("node.link", and(belowAdmin, "node.peer", "node.admin", "node.status"));
         arrows.put("node", belowNode);
@@ -135,7 +136,8 @@ class ArchitectureTest {
                 "backup",
                 "http");
         arrows.put("cli.common", List.of("loop"));
-        arrows.put("cli.client", and(belowCli, "cli.common"));
+        arrows.put("cli.client", and(belowCli, "recovery", "cli.common"));
+        arrows.put("cli.repartition", and(belowCli, "recovery", "cli.common", "cli.client"));
         arrows.put("cli.serve", and(belowCli, "cli.common"));
         arrows.put("cli.admin", and(belowCli, "cli.common", "cli.client"));
         arrows.put("cli.backup", and(belowCli, "cli.common", "cli.client", "cli.admin"));
@@ -143,7 +145,9 @@ class ArchitectureTest {
         arrows.put("cli.recover", and(belowCli, "recovery", "raft", "cli.common", "cli.client"));
         arrows.put("cli.importer", and(belowCli, "cli.common", "cli.client"));
         arrows.put("cli.local", and(belowCli, "cli.common", "cli.client", "cli.admin", "cli.serve"));
-        arrows.put("cli.kubernetes", and(belowCli, "cli.common", "cli.client", "cli.admin", "cli.serve"));
+        arrows.put(
+                "cli.kubernetes",
+                and(belowCli, "cli.repartition", "cli.common", "cli.client", "cli.admin", "cli.serve"));
         arrows.put("cli", and(belowCli, "recovery", "raft"));
         arrows.put("embedded", List.of("loop", "config", "node", "cli.serve"));
         List<String> product = List.copyOf(arrows.keySet());

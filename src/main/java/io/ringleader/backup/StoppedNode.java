@@ -10,6 +10,7 @@ import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.DataDirectory;
 import io.ringleader.storage.FirstFormats;
+import io.ringleader.storage.NextFiles;
 import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.trash.Trash;
@@ -101,6 +102,10 @@ public final class StoppedNode implements Closeable {
         this.cluster = cluster;
         this.node = node;
         this.lock = lock;
+        if (new NextFiles(disk).isSwitching()) {
+            throw new IOException(
+                    path + " is in the middle of a repartition. Start its node once, which finishes the switch");
+        }
         isFirst = FirstFormats.areIn(disk);
         seen = isFirst ? FirstFormats.inspect(disk) : NodeLoader.inspect(disk, upToDamage);
         logEnds = NodesFile.read(disk).logEnds();

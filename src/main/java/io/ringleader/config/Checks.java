@@ -156,13 +156,20 @@ final class Checks {
     }
 
     private void checkPartitions() {
+        long first = config.get(Schema.FIRST_PARTITIONS);
+        if (first > 0 && config.partitions() % first != 0) {
+            problems.error(
+                    Schema.FIRST_PARTITIONS.key(),
+                    "cluster.partitions is " + config.partitions() + ", which is no multiple of " + first + ".",
+                    "Copy both numbers from what \"ringleader ring\" prints.");
+        }
         int count = problems.nodesWritten();
         if (config.partitions() < count) {
             problems.warn(
                     "cluster.partitions",
                     "There are " + count + " nodes and fewer partitions (" + config.partitions()
                             + "): some nodes lead no partition.",
-                    "Choose at least four partitions for each node. The number cannot be changed after the first start.");
+                    "Choose at least four partitions for each node. Raising the number later causes an outage.");
         }
     }
 

@@ -1,6 +1,6 @@
 package io.ringleader.embedded;
 
-import io.ringleader.cli.serve.NodeProcess;
+import io.ringleader.cli.serve.RestartingNode;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
@@ -53,7 +53,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     private final ClusterConfig config;
     private final OwnThreads threads = new OwnThreads();
     /** By id. */
-    private final Map<Integer, NodeProcess> running = new TreeMap<>();
+    private final Map<Integer, RestartingNode> running = new TreeMap<>();
     /** The first failure of a loop of any node; null if there was none. */
     private final AtomicReference<IOException> failure = new AtomicReference<>();
 
@@ -126,9 +126,9 @@ public final class EmbeddedCluster implements AutoCloseable {
             boolean isAlone = config.nodes().size() == 1;
             running.put(
                     node.id(),
-                    NodeProcess.open(config, node, isAlone, (loop, cause) -> failed(node.id(), loop, cause)));
+                    new RestartingNode(config, node, isAlone, (loop, cause) -> failed(node.id(), loop, cause)));
         }
-        running.values().forEach(NodeProcess::start);
+        running.values().forEach(RestartingNode::start);
     }
 
     /** A node of its own would end its process. Here, only the node stops, and {@link #close} fails the test. */
@@ -141,7 +141,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     private void awaitLeaders() throws IOException {
         long deadlineNanos = System.nanoTime() + READY_NANOS;
         try {
-            for (NodeProcess node : runningNodes()) {
+            for (RestartingNode node : runningNodes()) {
                 while (!knowsAllLeaders(node)) {
                     if (failure.get() != null || System.nanoTime() - deadlineNanos > 0) {
                         throw new IOException("The cluster has not elected its leaders. Its log says why.");
@@ -155,11 +155,11 @@ public final class EmbeddedCluster implements AutoCloseable {
         }
     }
 
-    private synchronized List<NodeProcess> runningNodes() {
+    private synchronized List<RestartingNode> runningNodes() {
         return List.copyOf(running.values());
     }
 
-    private boolean knowsAllLeaders(NodeProcess node) throws InterruptedException {
+    private boolean knowsAllLeaders(RestartingNode node) throws InterruptedException {
         BlockingQueue<NodeFacts> answer = new ArrayBlockingQueue<>(1);
         node.inspect(answer::add);
         NodeFacts facts = answer.poll(1, TimeUnit.SECONDS);
@@ -186,7 +186,7 @@ public final class EmbeddedCluster implements AutoCloseable {
             throw new IllegalArgumentException("There is no node " + node + "; the nodes are "
                     + config.ringRecord().nodeIds() + ".");
         }
-        NodeProcess process = running.remove(node);
+        RestartingNode process = running.remove(node);
         if (process != null) {
             boolean wasInterrupted = Thread.interrupted(); // otherwise the node would not wait for its loops
             try {

@@ -83,6 +83,9 @@ public sealed interface Administration {
     /** {@code recover}: one step of {@code ringleader recover}, with the words after the first. */
     record Recover(List<String> words) implements Administration {}
 
+    /** {@code repartition}: one step of {@code ringleader repartition}, with the words after the first. */
+    record Repartition(List<String> words) implements Administration {}
+
     /** {@code proxy}: turn this connection into the link of a proxy. The node reads no more commands from it. */
     record Link(int version) implements Administration {}
 
@@ -135,6 +138,7 @@ public sealed interface Administration {
             "rollback",
             "backup",
             "recover",
+            "repartition",
             "proxy");
 
     /**
@@ -198,6 +202,7 @@ public sealed interface Administration {
                     case "commit" -> transact(Verb.COMMIT, arguments);
                     case "rollback" -> transact(Verb.ROLLBACK, arguments);
                     case "backup" -> backup(first, arguments);
+                    case "repartition" -> arguments.size() == 7 ? new Repartition(List.copyOf(arguments)) : error();
                     case "recover" ->
                         isOneOf(first, "prepare", "survive", "fence", "continue") && arguments.size() < 8
                                 ? new Recover(List.copyOf(arguments))

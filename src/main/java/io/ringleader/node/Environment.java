@@ -1,10 +1,12 @@
 package io.ringleader.node;
 
+import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.net.Network;
 import io.ringleader.raft.StepObserver;
 import io.ringleader.storage.disk.Disk;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -44,9 +46,21 @@ public record Environment(
         Consumer<Runnable> snapshotReaders,
         Supplier<SortedMap<String, String>> process,
         Runnable shutdown,
+        Restart restart,
         IntFunction<StepObserver> observers) {
     /** The value for {@code observers} if nobody observes the steps of Raft. */
     public static final IntFunction<StepObserver> UNOBSERVED = partition -> StepObserver.NONE;
+
+    /** The start of the node that ends a repartition. Any thread may call these methods. */
+    public interface Restart {
+        /** Closes the node, and starts it again from its files. Returns immediately. */
+        void begin();
+
+        /** Returns what the process would lack with this ring and these items, and the remedy; empty if it lacks nothing. */
+        default Optional<String> obstacle(RingRecord next, long itemHeapBytes) {
+            return Optional.empty();
+        }
+    }
 
     Environment withDisk(Disk other) {
         return new Environment(
@@ -65,6 +79,7 @@ public record Environment(
                 snapshotReaders,
                 process,
                 shutdown,
+                restart,
                 observers);
     }
 }

@@ -6,6 +6,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.gateway.SettingsInForce;
 import io.ringleader.gateway.link.NodeDescription;
 import io.ringleader.net.peer.Feature;
+import io.ringleader.recovery.Lineage;
 
 /** The newest ring, and the settings in force, as the nodes of one {@linkplain NodeDescription.Origin origin} describe them. */
 final class ClusterView {
@@ -58,6 +59,20 @@ final class ClusterView {
      */
     boolean mayBeReverted(NodeDescription node) {
         return node.ring().replicas() == 1 && node.ring().version() < ring().version();
+    }
+
+    /** Returns whether the node belongs neither to this cluster, nor to this cluster before or after a repartition. */
+    boolean isStranger(NodeDescription node) {
+        long id = node.origin().clusterId();
+        boolean wasRepartitioned = node.ring().descendsFrom(ring()) || ring().descendsFrom(node.ring());
+        return id != origin.clusterId() && !(wasRepartitioned && Lineage.areRelated(id, origin.clusterId()));
+    }
+
+    /** Call this only for a node that is no stranger. The repartition of a copy does not concern the real cluster. */
+    boolean isRepartitionedAt(NodeDescription node) {
+        return node.origin().clusterId() != origin.clusterId()
+                && node.ring().version() > ring().version()
+                && (origin.isCopy() || !node.origin().isCopy());
     }
 
     NodeDescription withNewestRing() {

@@ -162,10 +162,12 @@ public final class Proxy {
             view = new ClusterView(node);
         }
         boolean isNew = dialler.to(node.id()) != link;
-        if (node.origin().clusterId() != view.origin.clusterId()) {
+        if (view.isStranger(node)) {
             onStranger(link);
+        } else if (view.isRepartitionedAt(node)) {
+            onLaterOrigin(link, node, "repartitioned");
         } else if (node.origin().supersedes(view.origin)) {
-            onLaterOrigin(link, node);
+            onLaterOrigin(link, node, "recovered or moved");
         } else if (node.origin().isCopy() && !view.origin.isCopy()) {
             link.close(
                     "it acts as a copy, because its file names other addresses than the ring. Correct the file, and restart the node");
@@ -180,16 +182,16 @@ public final class Proxy {
 
     /**
      * A recovery may have lost acknowledged writes, and with them the numbers by which partitions recognize repeated batches.
-     * So only a proxy without an id, which has sent no batch, may change to the later origin.
+     * A repartition drops these numbers, too. So only a proxy without an id, which has sent no batch, may change to the later origin.
      */
-    private void onLaterOrigin(DialledLink link, NodeDescription node) {
+    private void onLaterOrigin(DialledLink link, NodeDescription node, String event) {
         if (ticket != null) {
-            exit("the cluster was recovered or moved, as node " + node.id() + " reports");
+            exit("the cluster was " + event + ", as node " + node.id() + " reports");
             return;
         }
         dialler.links().stream()
                 .filter(other -> other != link)
-                .forEach(other -> other.close("it has missed a recovery"));
+                .forEach(other -> other.close("it has missed that the cluster was " + event));
         view = null;
         onDescribed(link, node);
     }

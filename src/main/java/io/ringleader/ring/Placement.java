@@ -26,6 +26,7 @@ final class Placement {
     private static final int NONE = -1;
 
     private final int nodeCount;
+    private final int firstPartitions;
     private final int replicas;
 
     private final Zones zones;
@@ -45,7 +46,15 @@ final class Placement {
     private final int[] replicaCounts;
     private final BitSet[] held;
 
-    Placement(int[] sortedNodeIds, Zones zones, int partitions, int replicas, int virtualNodes, double loadFactor) {
+    Placement(
+            int[] sortedNodeIds,
+            Zones zones,
+            int partitions,
+            int firstPartitions,
+            int replicas,
+            int virtualNodes,
+            double loadFactor) {
+        this.firstPartitions = firstPartitions;
         this.nodeCount = sortedNodeIds.length;
         this.replicas = replicas;
         this.zones = zones;
@@ -231,8 +240,9 @@ final class Placement {
         return node;
     }
 
+    /** After a repartition, each partition begins its walk where its ancestor did, so that few replicas move. */
     private int firstToken(int partition) {
-        long position = partitionPosition(partition);
+        long position = partitionPosition(partition * firstPartitions / placed.length);
         int low = 0;
         int high = tokens.length;
         while (low < high) {

@@ -41,7 +41,7 @@ import java.util.regex.Pattern;
  * runs, by one thread at a time.
  *
  * @param clusterId random, the same on all nodes; 0 before the cluster is founded
- * @param partitions number of partitions, at least 1; never changes
+ * @param partitions number of partitions, at least 1
  * @param foundingServer the server id of the replicas that this node creates when its cluster is founded. The lowest 16
  *     bits are the id of the node, the other bits are random. It is also the id of the log, so the
  *     node draws a new number when it gives up this log

@@ -2,15 +2,11 @@ package io.ringleader.storage;
 
 import static io.ringleader.invariant.Invariant.require;
 
-import io.ringleader.loop.Reason;
 import io.ringleader.storage.disk.CheckedText;
 import io.ringleader.storage.disk.DamagedFileException;
-import io.ringleader.storage.disk.DataDirectoryException;
 import io.ringleader.storage.disk.Directories;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.DiskFullException;
-import io.ringleader.storage.disk.OtherDeviceException;
-import io.ringleader.storage.wal.NewestSegment;
 import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.time.DateTimeException;
@@ -52,10 +48,12 @@ public final class DamagedFiles {
     private static final String REASON = "/reason";
 
     private final Disk disk;
+    private final FileMoves moves;
 
     /** @param disk the data directory */
     public DamagedFiles(Disk disk) {
         this.disk = disk;
+        moves = new FileMoves(disk, "Files of this node are damaged");
     }
 
     /** Whether the path belongs to a file that was set aside. */
@@ -167,7 +165,7 @@ public final class DamagedFiles {
                 NodeLoader.endReplicas(disk, groups, saltSource);
                 List<String> paths = new ArrayList<>();
                 for (int group : groups) {
-                    addFiles(snapshotsOf(group), paths);
+                    paths.addAll(moves.filesIn(snapshotsOf(group)));
                 }
                 moveAll(paths, directory, UNFINISHED_REPLICAS);
             } else {
@@ -188,31 +186,12 @@ public final class DamagedFiles {
     }
 
     private void moveAll(List<String> paths, String directory, String unfinished) throws IOException {
-        for (String path : paths) {
-            move(path, directory);
-        }
-        syncEarlierMoves(directory);
+        require(
+                isSetAside(directory) && paths.stream().noneMatch(DamagedFiles::isSetAside),
+                "files move only into the quarantine");
+        moves.moveAside(paths, directory);
         disk.rename(directory + unfinished, directory + REASON);
         disk.syncDirectory(directory);
-    }
-
-    /**
-     * Syncs both ends of all moves. Suppose an earlier process has moved the last snapshot of a group, and has ended before
-     * its sync: a later power loss would bring this snapshot back, beside a log that does not know the group. The same holds if
-     * another program has deleted the snapshot, so this method syncs the directories of all groups.
-     */
-    private void syncEarlierMoves(String directory) throws IOException {
-        List<String> parents = new ArrayList<>(List.of(WriteAheadLog.DIRECTORY, NodeLoader.SNAPSHOT_DIRECTORY));
-        addFiles(NodeLoader.SNAPSHOT_DIRECTORY, parents);
-        for (String parent : parents) {
-            for (String end : List.of(directory + "/" + parent, parent)) {
-                if (disk.exists(end)) {
-                    disk.syncDirectory(end);
-                }
-            }
-        }
-        disk.syncDirectory(directory);
-        disk.syncDirectory("");
     }
 
     private static String snapshotsOf(int group) {
@@ -224,20 +203,8 @@ public final class DamagedFiles {
         if (isClusterDamaged()) {
             paths.add(ClusterFile.FILE);
         }
-        if (disk.exists(NewestSegment.pathFor(WriteAheadLog.DIRECTORY))) {
-            paths.add(NewestSegment.pathFor(WriteAheadLog.DIRECTORY));
-        }
-        addFiles(WriteAheadLog.DIRECTORY, paths);
-        for (String group : disk.list(NodeLoader.SNAPSHOT_DIRECTORY)) {
-            addFiles(NodeLoader.SNAPSHOT_DIRECTORY + "/" + group, paths);
-        }
+        paths.addAll(moves.logAndSnapshots());
         return paths;
-    }
-
-    private void addFiles(String directory, List<String> paths) throws IOException {
-        disk.list(directory).stream()
-                .filter(name -> !name.equals(DataDirectory.LOST_AND_FOUND))
-                .forEach(name -> paths.add(directory + "/" + name));
     }
 
     private boolean isClusterDamaged() throws IOException {
@@ -245,40 +212,6 @@ public final class DamagedFiles {
             return disk.exists(ClusterFile.FILE) && ClusterFile.read(disk).isEmpty();
         } catch (DamagedFileException e) {
             return true;
-        }
-    }
-
-    private void move(String path, String directory) throws IOException {
-        require(!isSetAside(path) && isSetAside(directory), "files move only into the quarantine");
-        int slash = path.lastIndexOf('/');
-        String parent = slash < 0 ? "" : path.substring(0, slash);
-        String target = parent.isEmpty() ? directory : directory + "/" + parent;
-        Directories.createDurably(disk, target);
-        try {
-            disk.rename(path, directory + "/" + path);
-        } catch (OtherDeviceException mounted) {
-            copy(path, directory + "/" + path);
-            disk.syncDirectory(target);
-            disk.delete(path);
-        }
-        disk.syncDirectory(target);
-        disk.syncDirectory(parent);
-    }
-
-    /** Copies a file from a disk of its own, such as a disk for the log. A crash may have left a part of the copy. */
-    private void copy(String path, String copy) throws IOException {
-        try {
-            if (disk.exists(copy)) {
-                disk.delete(copy);
-            }
-            disk.link(path, copy);
-        } catch (IOException e) {
-            throw new DataDirectoryException(
-                    "Files of this node are damaged, and " + disk.describe(path)
-                            + " cannot be copied from its own disk to " + disk.describe(copy) + ": " + Reason.of(e)
-                            + ". Make room there, or move all files of " + disk.describe(NeededFiles.directoryOf(path))
-                            + " to a safe place. Then start the node again.",
-                    e);
         }
     }
 }

@@ -2,9 +2,11 @@ package io.ringleader.storage;
 
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.Deleted;
 import io.ringleader.raft.Entry;
+import io.ringleader.raft.HardState;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.disk.DamagedFileException;
@@ -207,6 +209,26 @@ public final class NodeLoader {
             for (int group : groups) {
                 if (found.groups().containsKey(group)) {
                     log.append(group, new Deleted());
+                }
+            }
+            log.sync();
+        }
+    }
+
+    /** Records durably that replicas begin from their snapshots, which have the voters. A crash may have left some records. */
+    static void beginReplicas(
+            Disk disk, Set<Integer> groups, long server, SnapshotPoint point, RandomGenerator saltSource)
+            throws IOException {
+        WriteAheadLog.Opened found = openLog(disk, SMALL, saltSource);
+        try (WriteAheadLog log = found.log()) {
+            for (int group : groups) {
+                PersistentState known = found.groups().get(group);
+                if (known == null) {
+                    log.append(group, new Created(server, Configuration.NONE));
+                }
+                if (known == null || !known.snapshot().equals(point)) {
+                    log.append(group, new HardState(point.term(), HardState.NOBODY));
+                    log.append(group, point);
                 }
             }
             log.sync();

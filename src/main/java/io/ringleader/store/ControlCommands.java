@@ -3,6 +3,7 @@ package io.ringleader.store;
 import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.command.BatchReader;
 import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Closure;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Result;
@@ -12,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Executes the commands that the cluster itself writes into the log: rings, digests, evictions, and gaps in the cas ids.
+ * Executes the commands that the cluster itself writes into the log: rings, digests, closures, evictions, and gaps in the cas ids.
  * They go through the log, so that all replicas execute them in the same state.
  */
 final class ControlCommands {
@@ -32,18 +33,31 @@ final class ControlCommands {
         this.ring = ring;
     }
 
-    // ---- rings and digests, which share batches with the commands of clients
+    // ---- rings, digests and closures, which share batches with the commands of clients
 
     static boolean includes(CommandReader command) {
-        return command.op() == Op.RING || command.op() == Op.DIGEST;
+        return command.op() == Op.RING || command.op() == Op.DIGEST || command.op() == Op.CLOSE;
     }
 
     void execute(CommandReader command, ByteWriter results) {
-        if (command.op() == Op.RING) {
-            replaceRing(command, results);
-        } else {
+        if (command.op() == Op.DIGEST) {
             readDigest(command, results);
+        } else if (command.op() == Op.CLOSE) {
+            close(command, results);
+        } else if (items.isClosed()) {
+            ResultWriter.code(results, Result.CLOSED);
+        } else {
+            replaceRing(command, results);
         }
+    }
+
+    /** The first closure stays. A closure is refused if the ring or the settings have changed since its sender checked them. */
+    private void close(CommandReader command, ByteWriter results) {
+        if (!items.isClosed() && ring.version() <= command.cas()) {
+            items.close(Closure.decode(command.buffer(), command.valueOffset(), command.valueLength()));
+            transactions.dismissWaiters(); // otherwise a waiter could lock its keys later
+        }
+        ResultWriter.code(results, items.isClosed() ? Result.STORED : Result.EXISTS);
     }
 
     private void replaceRing(CommandReader command, ByteWriter results) {
@@ -89,7 +103,7 @@ final class ControlCommands {
 
     Applied executeForLeader(BatchReader batch) {
         CommandReader command = batch.commands();
-        while (command.next()) {
+        while (!items.isClosed() && command.next()) {
             if (command.op() == Op.RAISE_CAS) {
                 items.raiseCas(command.cas());
                 // Only a recovery writes this entry. It may have lost the WITHDRAW of a waiter, whose client got "not

@@ -37,7 +37,7 @@ public final class Expiry {
     void advanceTo(BatchReader batch) {
         flushesBeforeEntry = items.flushes();
         CachePrefixes planned = items.plannedPrefixes();
-        boolean hasFlushed = items.advanceTo(batch.timeMillis());
+        boolean hasFlushed = !items.isClosed() && items.advanceTo(batch.timeMillis());
         if (hasFlushed) {
             transactions.flush(planned, batch.rules());
         }
@@ -70,7 +70,7 @@ public final class Expiry {
      * {@code nowMillis}. If so, a {@link CommandBatch#tick} would remove items.
      */
     public boolean dueAt(long nowMillis) {
-        return items.dueAt(nowMillis);
+        return !items.isClosed() && items.dueAt(nowMillis);
     }
 
     /**
@@ -78,7 +78,7 @@ public final class Expiry {
      * or new transactions are refused for some time.
      */
     public boolean canExpire() {
-        return items.canExpire() || transactions.bans().isAnyInForce(items.timeMillis());
+        return !items.isClosed() && (items.canExpire() || transactions.bans().isAnyInForce(items.timeMillis()));
     }
 
     /** Returns about how many more entries it takes to remove all expired and flushed items; 0 if there are none. */

@@ -59,7 +59,7 @@ final class ItemPages {
     private static final int OFFSET_MASK = (1 << OFFSET_BITS) - 1;
     private static final int MAX_PAGES = 1 << (ADDRESS_BITS - OFFSET_BITS);
     /** If holes take more than 1 / HOLES_SHARE of the memory, a page is compacted. */
-    private static final int HOLES_SHARE = 8;
+    static final int HOLES_SHARE = 8;
     /** A page is compacted only if holes take at least 1 / WORTHWHILE_SHARE of it. */
     private static final int WORTHWHILE_SHARE = 8;
     /** See {@link #isRoomForSpare}. */
@@ -379,16 +379,19 @@ final class ItemPages {
         if (page != NO_PAGE && pages[page].length - filledBytes[page] >= cellBytes) {
             return page;
         }
-        long wanted = Math.max(classBytes(isCached), (long) cellBytes * UNIT_BYTES) / UNIT_BYTES & -UNIT_BYTES;
-        page = add(
-                wanted >= PAGE_BYTES
-                        ? PAGE_BYTES
-                        : (int) Math.min(MAX_SMALL_PAGE_BYTES, Math.max(MIN_PAGE_BYTES, wanted)),
-                isCached);
+        page = add(nextPageBytes(classBytes(isCached), cellBytes), isCached);
         stopFilling(isCached);
         fillingCached = isCached ? page : fillingCached;
         filling = isCached ? filling : page;
         return page;
+    }
+
+    /** Returns the size of the next page, if the earlier pages take this much and the cell must fit. */
+    static int nextPageBytes(long earlierBytes, int cellBytes) {
+        long wanted = Math.max(earlierBytes, (long) cellBytes * UNIT_BYTES) / UNIT_BYTES & -UNIT_BYTES;
+        return wanted >= PAGE_BYTES
+                ? PAGE_BYTES
+                : (int) Math.min(MAX_SMALL_PAGE_BYTES, Math.max(MIN_PAGE_BYTES, wanted));
     }
 
     /** Returns the memory of the pages that have only cached items, or of all other pages. */

@@ -29,7 +29,7 @@ final class ItemTable {
     private static final int MIN_CAPACITY = 4;
     private static final long[] NO_SLOTS = {};
     /** How many bytes each shard takes in {@link #slots}, {@link #counts} and {@link #madeIn}, even if it is empty. */
-    private static final int BYTES_PER_SHARD = 3 * Integer.BYTES;
+    static final int BYTES_PER_SHARD = 3 * Integer.BYTES;
 
     private static final long ADDRESS_MASK = (1L << ItemPages.ADDRESS_BITS) - 1;
     private static final int TAG_BITS = Long.SIZE - ItemPages.ADDRESS_BITS;
@@ -173,10 +173,23 @@ final class ItemTable {
         long[] shard = writable(s);
         counts[s]++;
         size++;
-        if (counts[s] * 5L > shard.length * 4L) {
+        if (isCrowded(counts[s], shard.length)) {
             shard = resize(s, shard.length * 2);
         }
         insert(shard, slotOf(hash, address));
+    }
+
+    private static boolean isCrowded(int items, int slotCount) {
+        return items * 5L > slotCount * 4L;
+    }
+
+    /** Returns how many slots a shard has after this many items were added. */
+    static int slotsFor(int items) {
+        int slotCount = items == 0 ? 0 : MIN_CAPACITY;
+        while (isCrowded(items, slotCount)) {
+            slotCount *= 2;
+        }
+        return slotCount;
     }
 
     /** Replaces the address of an item. */

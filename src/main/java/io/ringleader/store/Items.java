@@ -5,6 +5,7 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.mark.Marks;
 import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.Closure;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.Hash64;
@@ -14,6 +15,7 @@ import io.ringleader.store.command.UnixTimes;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Contains the items of a partition, and data that must match them: their total size, the order in which they expire,
@@ -85,6 +87,10 @@ final class Items {
     private final int partitions;
     private final int shards;
     private long lastCas;
+
+    /** Null while the partition is open. */
+    private Closure closure;
+
     private long flushAtMillis;
     /** The prefixes if the planned flush removes only cached items; otherwise null. */
     private CachePrefixes plannedPrefixes;
@@ -489,6 +495,19 @@ final class Items {
     /** From now on, the partition gives only cas ids above this number. */
     void raiseCas(long above) {
         lastCas = Math.max(lastCas, above);
+    }
+
+    void close(Closure reason) {
+        closure = reason;
+        needsVersion6 = true; // the version for closed partitions includes version 6
+    }
+
+    boolean isClosed() {
+        return closure != null;
+    }
+
+    Optional<Closure> closure() {
+        return Optional.ofNullable(closure);
     }
 
     long lastCas() {

@@ -71,7 +71,7 @@ final class LockConflicts {
             counters.count(Counter.WAITS_FOR_LOCKS);
             served.stopAtLock(command.keyHash());
         } else {
-            served.refuseLocked();
+            served.refuse(Result.LOCKED);
         }
     }
 

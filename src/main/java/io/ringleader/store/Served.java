@@ -92,8 +92,8 @@ public final class Served {
         }
     }
 
-    void refuseLocked() {
-        ResultWriter.code(results, Result.LOCKED);
+    void refuse(byte code) {
+        ResultWriter.code(results, code);
         answered++;
     }
 

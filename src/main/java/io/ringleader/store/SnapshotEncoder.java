@@ -6,7 +6,6 @@ import static io.ringleader.invariant.Invariant.require;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.SnapshotSink;
 import java.io.IOException;
-import java.util.Arrays;
 
 /**
  * Writes a capture in the format of {@link StoreSnapshot}, a piece at a time. Equal states give equal bytes. This class
@@ -37,12 +36,12 @@ public final class SnapshotEncoder {
         pieceBytes = 0;
         if (!begun) {
             begun = true;
-            writeHeader(sink);
+            writeHeader(capture.itemCount, sink);
         }
         while (pieceBytes < minBytes && nextShard < capture.shards.length) {
             long[] shard = capture.shards[nextShard++];
             if (shard != null) {
-                writeShard(shard, sink);
+                capture.readInOrder(shard, item -> writeItem(item, sink));
             }
         }
         require(!capture.omitsCached(), "a capture is not released while a snapshot reads it");
@@ -62,7 +61,7 @@ public final class SnapshotEncoder {
         return itemCount == capture.itemCount && fingerprint == capture.fingerprint;
     }
 
-    private void writeHeader(SnapshotSink sink) throws IOException {
+    void writeHeader(long items, SnapshotSink sink) throws IOException {
         chunk.putLong(StoreSnapshot.MAGIC);
         chunk.putByte(capture.version >> 8);
         chunk.putByte(capture.version);
@@ -72,7 +71,7 @@ public final class SnapshotEncoder {
         chunk.putLong(capture.lastCas);
         chunk.putLong(capture.flushAtMillis);
         chunk.putInt(capture.lastBatches.length);
-        chunk.putLong(capture.itemCount);
+        chunk.putLong(items);
         chunk.putLong(capture.ring.version());
         chunk.putInt(capture.ring.bytes().length);
         put(capture.ring.bytes(), 0, capture.ring.bytes().length, sink);
@@ -89,29 +88,10 @@ public final class SnapshotEncoder {
             byte[] state = capture.cacheState.encode();
             put(state, 0, state.length, sink);
         }
+        capture.closure().ifPresent(closure -> closure.writeTo(chunk));
     }
 
-    private void writeShard(long[] shard, SnapshotSink sink) throws IOException {
-        long[] sorted = ItemTable.sorted(shard);
-        capture.prefetch(sorted);
-        for (int from = 0, to; from < sorted.length; from = to) {
-            to = ItemTable.endOfEqual(sorted, from);
-            if (to == from + 1) {
-                writeItem(capture.itemIn(sorted[from]), sink);
-                continue;
-            }
-            Item[] equal = new Item[to - from];
-            for (int i = from; i < to; i++) {
-                equal[i - from] = capture.itemIn(sorted[i]);
-            }
-            Arrays.sort(equal, Item::compareKeys);
-            for (Item item : equal) {
-                writeItem(item, sink);
-            }
-        }
-    }
-
-    private void writeItem(Item item, SnapshotSink sink) throws IOException {
+    void writeItem(Item item, SnapshotSink sink) throws IOException {
         itemCount++;
         fingerprint += item.fingerprint();
         chunk.putByte(item.keyLength());
@@ -152,7 +132,7 @@ public final class SnapshotEncoder {
         }
     }
 
-    private void flush(SnapshotSink sink) throws IOException {
+    void flush(SnapshotSink sink) throws IOException {
         pieceBytes += chunk.length();
         sink.write(chunk.array(), 0, chunk.length());
         chunk.clear();

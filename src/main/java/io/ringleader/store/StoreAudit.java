@@ -28,7 +28,8 @@ final class StoreAudit {
     }
 
     void afterEntry(long stampMillis) {
-        expect(items.timeMillis() >= Math.max(timeMillis, stampMillis), "the time follows the stamps, and never falls");
+        long leastMillis = items.isClosed() ? timeMillis : Math.max(timeMillis, stampMillis);
+        expect(items.timeMillis() >= leastMillis, "the time follows the stamps, and never falls");
         expect(items.flushAtMillis() == 0 || items.flushAtMillis() > items.timeMillis(), "no due flush is left");
         // A restored backup may have raised the cas ids so far that they overflow.
         expect(items.lastCas() >= lastCas || items.lastCas() < 0, "the last cas id never falls");

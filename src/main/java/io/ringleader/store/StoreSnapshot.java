@@ -2,6 +2,7 @@ package io.ringleader.store;
 
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.ChannelIds;
+import io.ringleader.store.command.Closure;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.ItemAttributes;
@@ -16,7 +17,7 @@ import java.util.List;
  * The format of a partition's snapshot, big-endian:
  *
  * <pre>
- * u64  magic "RINGSTOR"        u16  version (5 to 7)
+ * u64  magic "RINGSTOR"        u16  version (5 to 8)
  * i32  partition               i64  applied index
  * i64  time, ms                i64  last cas id            i64  pending flush, ms; 0 = none
  * i32  number of channels      i64  number of items
@@ -24,6 +25,7 @@ import java.util.List;
  * channels, sorted by id:  i32 id | i64 incarnation | i64 sequence | i32 length of results | results
  * i32  length of transactions | transactions, see {@link Transactions}; empty if there are none
  * from version 6 on: {@link CacheState}
+ * in version 8: {@link Closure}
  * items, sorted by the upper 12 bits of the key's 64-bit hash, then by the lower 24 bits, then by the key as
  * unsigned bytes:
  *   u8 keyLength | u32 clientFlags | u64 cas | i64 expiresAtMillis (0 = never) | u8 attributes
@@ -46,12 +48,15 @@ public final class StoreSnapshot {
     /** A partition writes this version while it has a transaction with a start time, or {@link OldProxyTurns}. */
     static final short QUEUE_VERSION = 7;
 
+    /** A closed partition writes this version. */
+    static final short CLOSED_VERSION = 8;
+
     static final int CHUNK_BYTES = 64 << 10;
 
     private static final int HEADER_BYTES = 8 + 2 + 4 + 8 + 8 + 8 + 8 + 4 + 8;
     private static final int RING_HEADER_BYTES = 8 + 4;
     private static final int LAST_BATCH_HEADER_BYTES = 4 + 8 + 8 + 4;
-    private static final int ITEM_HEADER_BYTES = 1 + 4 + 8 + 8 + 1 + 4;
+    static final int ITEM_HEADER_BYTES = 1 + 4 + 8 + 8 + 1 + 4;
 
     private StoreSnapshot() {}
 
@@ -83,9 +88,9 @@ public final class StoreSnapshot {
                     + Long.toHexString(magic) + " instead of " + Long.toHexString(MAGIC) + ".");
         }
         int version = ((header[8] & 0xff) << 8) | (header[9] & 0xff);
-        if (version < VERSION || version > QUEUE_VERSION) {
+        if (version < VERSION || version > CLOSED_VERSION) {
             throw new MalformedBytesException("The snapshot of a partition has format version " + version
-                    + "; this release reads versions " + VERSION + " to " + QUEUE_VERSION + ".");
+                    + "; this release reads versions " + VERSION + " to " + CLOSED_VERSION + ".");
         }
         int actualPartition = ByteWriter.getInt(header, 10);
         if (actualPartition != partition) {
@@ -108,6 +113,9 @@ public final class StoreSnapshot {
         byte[] transactions = in.read(transactionBytes, "transactions");
         CacheState cacheState = version >= CACHE_VERSION ? CacheState.read(in) : null;
         Items items = new Items(partition, partitions, timeMillis, lastCas, flushAtMillis);
+        if (version == CLOSED_VERSION) {
+            items.close(Closure.decode(in.read(Closure.BYTES, "closure"), 0, Closure.BYTES));
+        }
         readItems(in, itemCount, items, growth);
         in.requireEnd();
         if (cacheState != null) {

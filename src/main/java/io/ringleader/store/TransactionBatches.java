@@ -4,6 +4,7 @@ import io.ringleader.store.command.BatchReader;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Op;
+import io.ringleader.store.command.Result;
 
 /** Executes the batches with entries of transactions, such as PREPARE and COMMIT. Such a batch never stops early. */
 final class TransactionBatches {
@@ -22,6 +23,10 @@ final class TransactionBatches {
         long lackingBytes = 0;
         CommandReader command = batch.commands();
         while (command.next()) {
+            if (items.isClosed() && beginsChange(command.op())) {
+                ResultWriter.code(results, Result.CLOSED);
+                continue;
+            }
             transactions.execute(command, results);
             long awaitedBytes = items.takeAwaitedBytes();
             lackingBytes += awaitedBytes;
@@ -31,6 +36,10 @@ final class TransactionBatches {
             transactions.serveQueue(); // before the next PREPARE of this batch can take a key that has become free
         }
         return Applied.lacking(batch.commandCount(), lackingBytes);
+    }
+
+    private static boolean beginsChange(byte op) {
+        return op == Op.PREPARE || op == Op.RUN || op == Op.RAISE_CAS;
     }
 
     private void prefetch(CommandReader command) {

@@ -95,7 +95,9 @@ public final class Victims {
             boolean isUrgent,
             int entryMaxBytes) {
         Victims victims = new Victims();
-        boolean isComplete = victims.takeSample(stores, times, wantedBytes);
+        List<PartitionStore> open =
+                stores.stream().filter(store -> !store.isClosed()).toList();
+        boolean isComplete = victims.takeSample(open, times, wantedBytes);
         long shareBytes = victims.sampleBytes / (isUrgent ? URGENT_SAMPLE_FACTOR : SAMPLE_FACTOR);
         return victims.coldest(isComplete ? wantedBytes : Math.min(wantedBytes, shareBytes), entryMaxBytes);
     }

@@ -64,6 +64,7 @@ class DuplicateNodeTest {
                 Runnable::run,
                 () -> new TreeMap<>(Map.of("version", "0.0.1")),
                 () -> {},
+                () -> {},
                 Environment.UNOBSERVED);
         new Node(file, 2, env).start();
     }

@@ -85,7 +85,8 @@ class PlacementTest {
     private static int[][] place(
             int nodes, Map<Integer, String> zones, int partitions, int replicas, int tokens, double loadFactor) {
         int[] ids = IntStream.rangeClosed(1, nodes).toArray();
-        return new Placement(ids, new Zones(ids, zones, replicas), partitions, replicas, tokens, loadFactor).placed;
+        return new Placement(ids, new Zones(ids, zones, replicas), partitions, partitions, replicas, tokens, loadFactor)
+                .placed;
     }
 
     /** Returns the nodes by the clockwise distance from the partition to their nearest token. */

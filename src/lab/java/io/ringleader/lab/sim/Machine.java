@@ -112,7 +112,12 @@ final class Machine {
      *
      * @param shutdown called when a client tells the node to end
      */
-    Environment boot(VirtualWorld world, String host, Runnable shutdown, IntFunction<StepObserver> observers)
+    Environment boot(
+            VirtualWorld world,
+            String host,
+            Runnable shutdown,
+            Environment.Restart restart,
+            IntFunction<StepObserver> observers)
             throws IOException {
         starts++;
         process = world.process(host, clock::trueNanosOf);
@@ -142,6 +147,7 @@ final class Machine {
                 Runnable::run,
                 () -> new TreeMap<>(Map.of("version", "0.0.1")),
                 shutdown,
+                restart,
                 observers);
     }
 

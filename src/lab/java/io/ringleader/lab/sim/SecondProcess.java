@@ -69,7 +69,7 @@ public final class SecondProcess {
             return Environment.UNOBSERVED.apply(partition);
         };
         try {
-            new Node(file, id, machine.boot(world, HOST, () -> {}, observers)).start();
+            new Node(file, id, machine.boot(world, HOST, () -> {}, () -> {}, observers)).start();
         } catch (IOException e) {
             throw cluster.failure("The second process cannot start", e);
         }

@@ -157,6 +157,7 @@ public class SimCluster implements Target {
                 world,
                 host(machine.id),
                 () -> note("a node is asked to end"),
+                () -> {},
                 partition -> observersOf(machine, partition));
         machine.process.onLoopFailure((loop, cause) -> failed(machine, loop, cause));
         return new Node(machine.config, machine.id, environment);

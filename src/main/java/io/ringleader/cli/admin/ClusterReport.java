@@ -3,6 +3,7 @@ package io.ringleader.cli.admin;
 import io.ringleader.cli.admin.ClusterFacts.Follower;
 import io.ringleader.cli.admin.ClusterFacts.Partition;
 import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.config.RingRecord;
 import io.ringleader.ring.Ring;
@@ -184,12 +185,13 @@ public final class ClusterReport {
     /**
      * Returns whether the cluster is healthy: all nodes are up and serve clients, their disks work and have space, all
      * partitions can be written, the replicas of each partition have the same data, and the ring of the configuration
-     * file is in force, unless the file is older. Also, no former member may be running.
+     * file is in force, unless the file is older. Also, no former member may be running, and no repartition may be unfinished.
      */
     boolean isWell() {
         return !partitions.isEmpty()
                 && adviceForFile.isEmpty()
                 && recovery.formerMembers().isEmpty()
+                && RepartitionState.unfinished(nodes).isEmpty()
                 && partitions.stream().allMatch(partition -> partition.writable() && !differs(partition))
                 && nodes.stream()
                         .allMatch(node -> node.isUp()
@@ -271,6 +273,8 @@ public final class ClusterReport {
     private void summary(PrintWriter out, String fileName) {
         long up = nodes.stream().filter(NodeReport::isUp).count();
         out.println(up + " of " + nodes.size() + " nodes are up");
+        RepartitionAdvice repartition = new RepartitionAdvice(nodes);
+        repartition.onUnfinished(fileName).ifPresent(out::println);
         out.println(share(partitions, partition -> partition.leader() > 0, " have a leader"));
         if (partitions.stream().anyMatch(partition -> partition.leader() > 0 && !partition.writable())) {
             out.println(share(partitions, Partition::writable, " can be written"));
@@ -310,7 +314,10 @@ public final class ClusterReport {
         if (!adviceForLostData.isEmpty()) {
             out.println(adviceForLostData);
         }
-        adviseOnLeaderless(out, fileName);
+        if (RepartitionState.nodesBehind(nodes).isEmpty()) { // otherwise the rest of the switch brings the leaders
+            adviseOnLeaderless(out, fileName);
+        }
+        repartition.onOldFiles().ifPresent(out::println);
         recovery.onFormerMembers().ifPresent(out::println);
         largePartition(out);
         damage(out);

@@ -35,6 +35,11 @@ public final class ClusterOption {
         return file != null ? file.toString() : "--node " + String.join(", ", addresses);
     }
 
+    /** Returns the secret with which a command signs its orders. Only a file has it. */
+    public Optional<String> secret() throws ConfigException {
+        return file == null ? Optional.empty() : ConfigFile.load(file).peerSecret();
+    }
+
     public Members members() throws ConfigException {
         if ((file == null) == addresses.isEmpty()) {
             throw new ParameterException(command.commandLine(), "Give either --config or --node.");

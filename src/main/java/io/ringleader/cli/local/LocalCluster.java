@@ -8,6 +8,7 @@ import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Reason;
+import io.ringleader.node.repartition.NextCluster;
 import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.disk.FileDisk;
 import java.io.IOException;
@@ -83,7 +84,7 @@ final class LocalCluster {
             String text = firstText(flags);
             return new LocalCluster(directory, parse(text, file), Optional.empty(), Map.of(file, text));
         }
-        ClusterConfig config = load(file);
+        ClusterConfig config = followRepartition(file);
         compare(file, "partitions", config.partitions(), flags.partitions);
         compare(file, "base-port", basePort(config), flags.basePort);
         if (flags.hasPartitionKeys && !config.ringRecord().hasPartitionKeys()) {
@@ -116,6 +117,29 @@ final class LocalCluster {
             config = parse(text, file);
         }
         return new LocalCluster(directory, config, former, unsaved);
+    }
+
+    /** Reads the file. After a repartition, first writes the new partitions into it, because new nodes need them. */
+    private static ClusterConfig followRepartition(Path file) {
+        ClusterConfig config = load(file);
+        RingRecord written = config.ringRecord();
+        List<RingRecord> stored = config.nodes().stream()
+                .flatMap(node -> NextCluster.ringAtStart(new FileDisk(node.data())).stream())
+                .toList();
+        // A node that has not switched yet would refuse the new file.
+        if (stored.isEmpty()
+                || stored.stream()
+                        .anyMatch(
+                                ring -> ring.partitioningMistake(stored.get(0)).isPresent())) {
+            return config;
+        }
+        RingRecord followed = config.following(stored.get(0)).ringRecord();
+        if (!followed.equals(written)) {
+            write(
+                    file,
+                    withRing(file, config, followed.withVersion(stored.get(0).version())));
+        }
+        return load(file);
     }
 
     /** Returns whether the node has ever been in a cluster. Also returns true if its files cannot be read. */

@@ -47,13 +47,14 @@ public final class LocalCommand implements Callable<Integer> {
     @Option(
             names = "--partitions",
             paramLabel = "N",
-            description = "How many partitions (" + ClusterConfig.DEFAULT_PARTITIONS + "); fixed by the first run.")
+            description =
+                    "How many partitions (" + ClusterConfig.DEFAULT_PARTITIONS + "). Only the first run chooses them.")
     private Integer partitions;
 
     @Option(
             names = "--partition-keys",
             description = "Keys with the same text in braces, such as cart:{17} and name:{17}, share a partition;"
-                    + " fixed by the first run.")
+                    + " only the first run chooses this.")
     private boolean hasPartitionKeys;
 
     @Option(names = "--replicas", paramLabel = "N", description = "Copies of each partition (3, or one per node).")

@@ -26,7 +26,7 @@ final class LocalFile {
             # A cluster on this machine, written by "ringleader local". Settings that are not in this file have their defaults.
             [cluster]
             name = "local"
-            partitions = %d    # fixed: changing it would lose keys
+            partitions = %d    # only "ringleader repartition" changes it
             %sreplicas = %d
 
             [ring]
@@ -62,7 +62,7 @@ final class LocalFile {
     }
 
     /**
-     * Writes the version, the replicas and the nodes of the ring into the text, and leaves everything else unchanged.
+     * Writes the ring into the text, and leaves everything else unchanged.
      */
     static String change(String text, RingRecord ring, int basePort) {
         List<String> tables = new ArrayList<>(List.of(text.split("(?m)(?=^[ \\t]*\\[)")));
@@ -77,9 +77,12 @@ final class LocalFile {
         StringBuilder changed = new StringBuilder();
         for (String table : tables) {
             if (isTable(table, "[cluster]")) {
-                changed.append(set(table, "replicas", Integer.toString(ring.replicas())));
+                changed.append(set(withPartitions(table, ring), "replicas", Integer.toString(ring.replicas())));
             } else if (isTable(table, "[ring]")) {
-                changed.append(set(table, "version", Long.toString(ring.version())));
+                String withFirst = ring.firstPartitions() == 0
+                        ? table
+                        : set(table, "first_partitions", Integer.toString(ring.firstPartitions()));
+                changed.append(set(withFirst, "version", Long.toString(ring.version())));
             } else if (isTable(table, "[[node]]")) {
                 changed.append(node(table, ring, written));
             } else {
@@ -90,6 +93,14 @@ final class LocalFile {
                 .filter(member -> !written.contains(member.id()))
                 .forEach(member -> changed.append(node(member.id(), basePort, member.zone())));
         return changed.toString();
+    }
+
+    private static String withPartitions(String table, RingRecord ring) {
+        if (ring.firstPartitions() == 0) {
+            return table;
+        }
+        String counted = set(table, "partitions", Integer.toString(ring.partitions()));
+        return ring.hasPartitionKeys() ? set(counted, "partition_keys", "true") : counted;
     }
 
     private static boolean isTable(String table, String header) {

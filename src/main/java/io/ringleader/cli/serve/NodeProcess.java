@@ -76,12 +76,14 @@ public final class NodeProcess implements AutoCloseable {
      * @param onFailure called if a loop fails because of a bug or a broken disk. It must stop the node
      * @throws IOException if the node cannot start; the message says why
      */
-    public static NodeProcess open(
-            ClusterConfig written, NodeConfig self, boolean isAlone, LoopFailureHandler onFailure) throws IOException {
-        Descriptors descriptors = Descriptors.of(
-                Descriptors.maxOfProcess(),
-                written.nodes().size() - 1,
-                threads(written).socketLoops());
+    static NodeProcess open(
+            ClusterConfig written,
+            NodeConfig self,
+            boolean isAlone,
+            LoopFailureHandler onFailure,
+            Environment.Restart restart)
+            throws IOException {
+        Descriptors descriptors = descriptors(written);
         ClusterConfig config = Resources.fit(written, self, descriptors);
         DataDirectory directory = DataDirectory.open(self.data(), config.name(), self.id(), new SecureRandom());
         try {
@@ -89,7 +91,7 @@ public final class NodeProcess implements AutoCloseable {
                     config,
                     directory.disk(),
                     SystemClock.INSTANCE,
-                    () -> new NodeProcess(config, self, descriptors, directory, isAlone, onFailure));
+                    () -> new NodeProcess(config, self, descriptors, directory, isAlone, onFailure, restart));
         } catch (ItemHeap.TooSmall e) {
             throw new IOException(Resources.describe(e, written, self), e);
         } catch (IOException e) {
@@ -104,7 +106,8 @@ public final class NodeProcess implements AutoCloseable {
             Descriptors descriptors,
             DataDirectory directory,
             boolean isAlone,
-            LoopFailureHandler onFailure)
+            LoopFailureHandler onFailure,
+            Environment.Restart restart)
             throws IOException {
         this.isAlone = isAlone;
         this.onFailure = onFailure;
@@ -141,6 +144,7 @@ public final class NodeProcess implements AutoCloseable {
                 snapshotReaders::execute,
                 this::facts,
                 NodeProcess::exit,
+                restart,
                 Environment.UNOBSERVED);
         File data = directory.path().toFile();
         DiskSize.warning(data, DiskSize.roomBytes(data), config.limits()).ifPresent(log::warn);
@@ -181,6 +185,13 @@ public final class NodeProcess implements AutoCloseable {
                     Executors.newCachedThreadPool(task -> daemon("http", task))::execute);
         }
         node.start();
+    }
+
+    static Descriptors descriptors(ClusterConfig config) {
+        return Descriptors.of(
+                Descriptors.maxOfProcess(),
+                config.nodes().size() - 1,
+                threads(config).socketLoops());
     }
 
     private static Threads threads(ClusterConfig config) {

@@ -5,11 +5,13 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.Limits;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
 import io.ringleader.config.Setting;
 import io.ringleader.config.Settings;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +53,31 @@ final class Resources {
         fit.warning(machine).ifPresent(log::warn);
         lowered(written.settings(), inForce, heapBytes).forEach(log::warn);
         return written.withLimits(inForce);
+    }
+
+    /** Returns what this process lacks to start again with the next ring and such items; empty if it lacks nothing. */
+    static Optional<String> obstacle(
+            ClusterConfig written, int node, RingRecord next, long itemBytes, Descriptors descriptors, long heapBytes) {
+        if (descriptors.clientsMax(next.partitions()) < next.partitions()) {
+            return Optional.of("it may open " + descriptors.max() + " files and sockets, but a backup of "
+                    + next.partitions() + " partitions needs " + descriptors.needed(next.partitions())
+                    + ". Raise the limit (ulimit -n, or LimitNOFILE of systemd)");
+        }
+        Limits limits = written.limits()
+                .with(
+                        Schema.MAX_CONNECTIONS,
+                        descriptors.clientsMax(written.limits().maxConnections()));
+        HeapLimits now = Sizing.ofThisProcess().adapt(HeapLimits.of(written.withLimits(limits), node));
+        HeapLimits then = Sizing.ofThisProcess()
+                .adapt(HeapLimits.of(written.following(next).withLimits(limits), node));
+        Limits fit = then.fit(heapBytes);
+        boolean fits = fit.memoryBytes() > 0
+                && fit.itemMaxBytes() >= now.fit(heapBytes).itemMaxBytes()
+                && itemBytes <= HeapLimits.itemHeapMaxBytes(fit, next.ring().replicaCount(node), then.peers());
+        return fits
+                ? Optional.empty()
+                : Optional.of("its heap of " + (heapBytes >> 20) + " MiB is too small for its items in "
+                        + next.partitions() + " partitions. " + adviceFor(then.heapMiBFor(itemBytes)));
     }
 
     private static String adviceFor(long heapMiB) {

@@ -14,8 +14,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
 import io.ringleader.loop.Reason;
 import io.ringleader.net.ListenAddress;
-import io.ringleader.node.cluster.Cluster;
-import io.ringleader.storage.ClusterFile;
+import io.ringleader.node.repartition.NextCluster;
 import io.ringleader.storage.FirstFormats;
 import io.ringleader.storage.disk.DamagedFileException;
 import io.ringleader.storage.disk.DataDirectoryException;
@@ -116,7 +115,10 @@ public final class ServeCommand extends Subcommand {
             return refuse(e.getMessage());
         }
         if (single.printsConfig) {
-            out().append(single.text(config.nodes().get(0).data().toString())).flush();
+            Path data = config.nodes().get(0).data();
+            RingRecord ofOptions = config.ringRecord();
+            out().append(single.text(data.toString(), storedRing(data).filter(ring -> ring.descendsFrom(ofOptions))))
+                    .flush();
             return ExitCode.OK;
         }
         if (single.daemon.needsChild()) {
@@ -148,11 +150,11 @@ public final class ServeCommand extends Subcommand {
             refuseFirstFormats(config, self);
             if (file == null) {
                 requireAlone(self.data());
-                requireSamePartitionKeys(self.data());
+                requireSamePartitionKeys(config, self.data());
             }
             NodeConfig listening = self.listeningAsAnnounced(ListenAddress::isOnlyIpv6);
             OptionalLong noted = HeapNote.read(self.data());
-            NodeProcess opened = NodeProcess.open(
+            RestartingNode opened = new RestartingNode(
                     config.withNode(listening),
                     listening,
                     file == null,
@@ -178,7 +180,7 @@ public final class ServeCommand extends Subcommand {
     }
 
     /** Keeps the {@link HeapNote} of the directory up to date. */
-    private void noteHeap(ClusterConfig config, NodeConfig self, OptionalLong found, NodeProcess opened)
+    private void noteHeap(ClusterConfig config, NodeConfig self, OptionalLong found, RestartingNode opened)
             throws IOException {
         if (file != null || config.limits().memoryBytes() == 0) {
             HeapNote.delete(self.data());
@@ -211,9 +213,10 @@ public final class ServeCommand extends Subcommand {
     }
 
     /** The node would refuse the data by itself, but its message names a setting in a file, and not the option. */
-    private void requireSamePartitionKeys(Path data) throws IOException {
+    private void requireSamePartitionKeys(ClusterConfig config, Path data) throws IOException {
         if (storedRing(data)
-                .filter(ring -> ring.hasPartitionKeys() != single.hasPartitionKeys)
+                .filter(ring ->
+                        ring.hasPartitionKeys() != config.following(ring).get(Schema.PARTITION_KEYS))
                 .isPresent()) {
             throw new IOException(data
                     + (single.hasPartitionKeys
@@ -223,13 +226,18 @@ public final class ServeCommand extends Subcommand {
         }
     }
 
-    private static Optional<RingRecord> storedRing(Path data) throws IOException {
-        return ClusterFile.read(new FileDisk(data))
-                .filter(found -> found.clusterId() != 0)
-                .map(found -> Cluster.decode(found.ring()).ring());
+    private static Optional<RingRecord> storedRing(Path data) {
+        return NextCluster.ringAtStart(new FileDisk(data));
     }
 
     private static void stopAtOnce(ClusterConfig config, NodeConfig self, String loop, Throwable cause) {
+        if (cause instanceof RestartingNode.Failed) {
+            log().error(
+                            "Node {} cannot start with its new partitions. {} Its next start continues the repartition.",
+                            self.id(),
+                            cause.getMessage());
+            Lifetime.halt(1);
+        }
         if (cause instanceof ItemHeap.TooSmall tooSmall) {
             log().error("Node {} cannot go on. {}", self.id(), Resources.describe(tooSmall, config, self));
             Lifetime.halt(1);

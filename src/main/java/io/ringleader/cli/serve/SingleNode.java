@@ -7,11 +7,13 @@ import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.ConfigProblem;
 import io.ringleader.config.Limits;
+import io.ringleader.config.RingRecord;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -177,6 +179,11 @@ final class SingleNode {
 
     /** Returns the configuration file. The cluster has the same name as in the file of the Debian package. */
     String text(String directory) {
+        return text(directory, Optional.empty());
+    }
+
+    /** @param repartitioned the ring in the data directory, if a repartition has made it */
+    String text(String directory, Optional<RingRecord> repartitioned) {
         if (data.isBlank()) {
             throw new IllegalArgumentException("--data is empty. Name a directory, such as ./data.");
         }
@@ -189,7 +196,7 @@ final class SingleNode {
                 %sreplicas = 1
                 %s
                 [ring]
-                version = 1
+                version = %s
 
                 %s[limits]
                 %s
@@ -200,9 +207,14 @@ final class SingleNode {
                 id = %d
                 %sdata = %s
                 """,
-                ClusterConfig.DEFAULT_PARTITIONS,
-                hasPartitionKeys ? "partition_keys = true\n" : "",
+                repartitioned.map(RingRecord::partitions).orElse(ClusterConfig.DEFAULT_PARTITIONS),
+                repartitioned.map(RingRecord::hasPartitionKeys).orElse(hasPartitionKeys)
+                        ? "partition_keys = true\n"
+                        : "",
                 accessLines(),
+                repartitioned
+                        .map(ring -> ring.version() + "\nfirst_partitions = " + ring.firstPartitions())
+                        .orElse("1"),
                 timeoutLines(),
                 limitLines(),
                 quoted(cachePrefixes),

@@ -72,7 +72,9 @@ public final class ResultDispatcher {
             (write ? writes : reads).add(nowNanos - batch.askedNanos());
         }
         batch.advance();
-        if (results.code() == Result.LOCKED) {
+        if (results.code() == Result.CLOSED) {
+            handler.onFailure(write, slot, Failure.withoutEffect(write, "the cluster is being repartitioned"));
+        } else if (results.code() == Result.LOCKED) {
             handler.onFailure(write, slot, Failure.withoutEffect(write, "a transaction that cannot end holds the key"));
         } else if (write) {
             handler.onResult(true, slot, result.results(), resultAt, results.position());

@@ -47,6 +47,9 @@ public interface NodeCommands {
     /** Takes one step of {@code ringleader recover}. */
     void recover(List<String> words, Consumer<byte[]> reply);
 
+    /** Takes one step of {@code ringleader repartition}. */
+    void repartition(List<String> words, Consumer<byte[]> reply);
+
     /** Makes the connection the link of a proxy in a later task, or passes the reason for a refusal to {@code refuse}. */
     void acceptLink(Connection connection, int version, Consumer<String> refuse);
 }

@@ -141,6 +141,8 @@ final class SoloCommands {
             services.transactions().askAll(forPartitions, reply);
         } else if (command instanceof Administration.Recover recover) {
             node.get().recover(recover.words(), reply);
+        } else if (command instanceof Administration.Repartition order) {
+            node.get().repartition(order.words(), reply);
         } else if (command instanceof Administration.Watch watch) {
             watch(watch, reply);
         } else if (command instanceof Administration.Shutdown shutdown) {

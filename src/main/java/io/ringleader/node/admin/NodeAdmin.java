@@ -7,6 +7,7 @@ import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Reply;
 import io.ringleader.memcached.Request;
 import io.ringleader.net.Connection;
+import io.ringleader.node.repartition.RepartitionOrders;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,7 +15,12 @@ import java.util.function.Consumer;
 
 /** Passes each of the {@link NodeCommands} to the part of the node that executes it. */
 public record NodeAdmin(
-        KeyDumps dumps, Watchers watchers, RingOrders ringOrders, RecoveryOrders recoveryOrders, Links links)
+        KeyDumps dumps,
+        Watchers watchers,
+        RingOrders ringOrders,
+        RecoveryOrders recoveryOrders,
+        RepartitionOrders repartitionOrders,
+        Links links)
         implements NodeCommands {
 
     /** See {@link NodeCommands#acceptLink}. */
@@ -65,6 +71,11 @@ public record NodeAdmin(
     @Override
     public void recover(List<String> words, Consumer<byte[]> reply) {
         recoveryOrders.begin(words, reply);
+    }
+
+    @Override
+    public void repartition(List<String> words, Consumer<byte[]> reply) {
+        reply.accept(repartitionOrders.take(words));
     }
 
     @Override

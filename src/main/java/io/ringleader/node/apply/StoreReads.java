@@ -175,6 +175,7 @@ public final class StoreReads {
         require(store == stores.apply(request.partition()), "only the present store answers reads");
         expect(served.answered() <= Math.max(0, request.commandCount()), "each read has at most one result");
         BatchResult result = BatchResult.ok(request.id(), served.answered(), results.toByteArray());
+        result = store.isClosed() ? result.ofClosedPartition() : result;
         sender.sendResult(
                 request.from(),
                 result.at(store.appliedIndex(), times.millis(request.partition()), served.changes())

@@ -47,7 +47,7 @@ public record Cluster(long id, SortedMap<Integer, Long> founders, ClusterRecord 
     }
 
     /** Returns the first configuration of a group whose replicas are on these nodes. */
-    Configuration firstVoters(List<Integer> nodes) {
+    public Configuration firstVoters(List<Integer> nodes) {
         return new Configuration(0, nodes.stream().map(founders::get).toList());
     }
 

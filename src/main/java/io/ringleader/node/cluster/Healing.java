@@ -6,6 +6,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.DamagedFiles;
+import io.ringleader.storage.NextFiles;
 import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.DamagedFileException;
 import io.ringleader.storage.disk.DataDirectoryException;
@@ -52,7 +53,7 @@ public final class Healing {
     private Healing() {}
 
     /**
-     * Starts the node. If its files are damaged, sets them aside first.
+     * Starts the node. First finishes its switch to new partitions, and sets damaged files aside.
      *
      * @param disk the data directory
      * @throws IOException if the node cannot start, or its files are damaged and have to stay as they are; the message
@@ -61,6 +62,7 @@ public final class Healing {
     public static <T> T start(ClusterConfig config, Disk disk, Clock clock, Start<T> start) throws IOException {
         DamagedFiles damaged = new DamagedFiles(disk);
         RandomGenerator random = new SplittableRandom(clock.wallMillis());
+        new NextFiles(disk).install(random);
         Start<T> goOn = () -> {
             damaged.finish(random);
             return start.run();

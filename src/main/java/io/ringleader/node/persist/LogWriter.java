@@ -14,6 +14,7 @@ import io.ringleader.raft.Durable;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.DamagedFiles;
+import io.ringleader.storage.NextFiles;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.DiskFullException;
 import io.ringleader.storage.disk.FileGoneException;
@@ -103,6 +104,7 @@ public final class LogWriter implements Closeable {
      * @param setAsideMillis when damaged files were last moved out of the way, see {@link DamagedFiles}; 0 if none of
      *     these files are left on the disk
      * @param lacksSnapshot see {@link LogWriter#setLacksSnapshot}
+     * @param oldDirectories see {@link NextFiles#oldDirectories}
      */
     public record LogFacts(
             DiskSpace space,
@@ -110,8 +112,10 @@ public final class LogWriter implements Closeable {
             long bytes,
             Durations.Histogram syncs,
             long setAsideMillis,
-            boolean lacksSnapshot) {
-        public static final LogFacts UNKNOWN = new LogFacts(DiskSpace.UNKNOWN, -1, 0, new Durations().copy(), 0, false);
+            boolean lacksSnapshot,
+            List<String> oldDirectories) {
+        public static final LogFacts UNKNOWN =
+                new LogFacts(DiskSpace.UNKNOWN, -1, 0, new Durations().copy(), 0, false, List.of());
     }
 
     /** Is notified when writes are durable, and when the log or the disk gets full. */
@@ -197,7 +201,14 @@ public final class LogWriter implements Closeable {
         if (space.full() && !disk.isLost()) { // no entries come any more, so tidy() does not run
             askForSnapshots();
         }
-        return new LogFacts(space, disk.usableBytes(), wal.totalBytes(), syncs.copy(), setAsideMillis(), lacksSnapshot);
+        return new LogFacts(
+                space,
+                disk.usableBytes(),
+                wal.totalBytes(),
+                syncs.copy(),
+                setAsideMillis(),
+                lacksSnapshot,
+                oldDirectories());
     }
 
     /**
@@ -216,6 +227,14 @@ public final class LogWriter implements Closeable {
     /** Returns how many syncs have ended. Any thread may call this. */
     public long syncCount() {
         return syncCount;
+    }
+
+    private List<String> oldDirectories() {
+        try {
+            return new NextFiles(disk).oldDirectories();
+        } catch (IOException e) {
+            return List.of(); // the next call tries again
+        }
     }
 
     private long setAsideMillis() {

@@ -124,5 +124,8 @@ public final class DiskWatch {
             stat.accept("disk_wanted_bytes", space.wantedBytes());
         }
         stat.accept("damage_set_aside_millis", found.setAsideMillis());
+        if (!found.oldDirectories().isEmpty()) {
+            stat.accept("old_ring_directories", (long) found.oldDirectories().size());
+        }
     }
 }

@@ -53,6 +53,10 @@ public final class RaftStatistics {
         if (store.flushIndex() > raft.snapshot().index()) {
             lines.stat(prefix + "flush_index", store.flushIndex());
         }
+        store.closure().ifPresent(closure -> {
+            lines.stat(prefix + "closed_for_partitions", closure.partitions());
+            lines.stat(prefix + "closed_for_partition_keys", Boolean.toString(closure.wantsPartitionKeys()));
+        });
         lines.stat(prefix + "log_bytes", raft.logBytes());
         lines.stat(prefix + "read_batches_leading", group.servedLeading());
         lines.stat(prefix + "read_batches_following", group.servedFollowing());

@@ -60,7 +60,8 @@ public final class CommandReader extends ByteCursor {
             throw new MalformedBytesException("There is an " + Op.name(op) + " at offset " + position + ".");
         }
         keyLength = buffer[position + 1] & 0xff;
-        boolean isKeyless = Op.isFlush(op) || op == Op.RING || op == Op.DIGEST || Op.isOfTransaction(op);
+        boolean isKeyless =
+                Op.isFlush(op) || op == Op.RING || op == Op.DIGEST || op == Op.CLOSE || Op.isOfTransaction(op);
         boolean legal = isKeyless ? keyLength == 0 : keyLength >= 1 && keyLength <= CommandWriter.MAX_KEY_BYTES;
         if (!legal) {
             throw new MalformedBytesException("The command " + Op.name(op) + " at offset " + position
@@ -148,6 +149,11 @@ public final class CommandReader extends ByteCursor {
             case Op.RING -> {
                 cas = readLong();
                 readValue();
+            }
+            case Op.CLOSE -> {
+                cas = readLong();
+                readValue();
+                Closure.decode(buffer, valueOffset, valueLength);
             }
             case Op.RAISE_CAS, Op.EVICT -> cas = readLong();
             default -> throw new IllegalStateException("There is no layout for " + Op.name(op) + ".");
@@ -248,7 +254,7 @@ public final class CommandReader extends ByteCursor {
     }
 
     /**
-     * Returns the cas id that the item must have. For a RING, returns the version of the ring record. For a DIGEST,
+     * Returns the cas id that the item must have. For a RING or CLOSE, returns the version of the ring record. For a DIGEST,
      * returns the index of the entry that the digest is about. For a RAISE_CAS, returns a number: all later cas ids of
      * the partition must be higher.
      */

@@ -79,11 +79,14 @@ public final class Op {
     /** Like {@link #FLUSH_ALL}, but removes only the items that its {@link CachePrefixes} cover, see {@code CacheFlush}. */
     public static final byte FLUSH_CACHE = 32;
 
+    /** Closes the partition for a repartition, see {@link Closure}. This command has no key. */
+    public static final byte CLOSE = 33;
+
     /** The names of the operations, ordered by code. The first name belongs to code 1. */
     private static final String[] NAMES =
             ("GET GAT SET ADD REPLACE CAS APPEND PREPEND DELETE INCR DECR TOUCH FLUSH_ALL FETCH STORE REMOVE "
                             + "ARITHMETIC RING PREPARE COMMIT ABORT WITHDRAW SETTLE FORGET LOOK HOLD DIGEST RAISE_CAS RUN "
-                            + "EVICT LIMIT FLUSH_CACHE")
+                            + "EVICT LIMIT FLUSH_CACHE CLOSE")
                     .split(" ");
 
     private Op() {}
@@ -98,7 +101,7 @@ public final class Op {
     }
 
     public static boolean isKnown(byte op) {
-        return op >= GET && op <= FLUSH_CACHE && op != LIMIT;
+        return op >= GET && op <= CLOSE && op != LIMIT;
     }
 
     /**

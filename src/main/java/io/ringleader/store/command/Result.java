@@ -59,16 +59,19 @@ public final class Result {
     /** Nothing changed, because the value is longer than the {@link Op#LIMIT} of the command. */
     public static final byte OVER_LIMIT = 21;
 
+    /** The command was not executed, because the partition is closed, see {@link Closure}. */
+    public static final byte CLOSED = 22;
+
     /** The names of the results, ordered by code. The first name belongs to code 1. */
     private static final String[] NAMES =
             ("STORED NOT_STORED EXISTS NOT_FOUND DELETED TOUCHED OK VALUE MISS NUMBER TOO_LARGE OUT_OF_MEMORY "
-                            + "NON_NUMERIC ITEM NEEDS_LOG VOTE LOCKED LOOKED RAN DEFERRED OVER_LIMIT")
+                            + "NON_NUMERIC ITEM NEEDS_LOG VOTE LOCKED LOOKED RAN DEFERRED OVER_LIMIT CLOSED")
                     .split(" ");
 
     private Result() {}
 
     public static boolean isKnown(byte code) {
-        return code >= STORED && code <= OVER_LIMIT;
+        return code >= STORED && code <= CLOSED;
     }
 
     public static String name(byte code) {

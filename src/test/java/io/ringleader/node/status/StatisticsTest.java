@@ -86,9 +86,9 @@ class StatisticsTest {
                     return new TreeMap<>(Map.of("version", "1.2.3"));
                 },
                 null,
+                null,
                 null);
-        return new Statistics(
-                new NodeParts(
+        return new Statistics(new NodeParts(
                         new ClusterOptions().changed(options -> {}),
                         null,
                         environment,

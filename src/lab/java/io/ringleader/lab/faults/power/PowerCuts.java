@@ -1,6 +1,6 @@
 package io.ringleader.lab.faults.power;
 
-import io.ringleader.cli.serve.NodeProcess;
+import io.ringleader.cli.serve.RestartingNode;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.lab.common.Commands;
@@ -149,7 +149,7 @@ public final class PowerCuts implements Callable<Integer> {
         DiskImage crashed = durable.copy("crashed.img");
         crashed.apply(flush.survivors(loss, random));
         crashed.extractTo(FILES);
-        try (NodeProcess node = NodeProcess.open(config, config.node(1).orElseThrow(), true, (loop, cause) -> {
+        try (RestartingNode node = new RestartingNode(config, config.node(1).orElseThrow(), true, (loop, cause) -> {
             System.err.println("test-power: " + cut + " Then the node failed.");
             cause.printStackTrace();
             Runtime.getRuntime().halt(1);

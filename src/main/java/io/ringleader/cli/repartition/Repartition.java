@@ -1,0 +1,294 @@
+package io.ringleader.cli.repartition;
+
+import io.ringleader.cli.client.Members;
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.client.Outside;
+import io.ringleader.cli.client.RepartitionState;
+import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.config.RepartitionOrder;
+import io.ringleader.config.RepartitionOrder.Step;
+import io.ringleader.config.RingRecord;
+import io.ringleader.loop.Reason;
+import io.ringleader.store.command.Closure;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Orders the steps of a repartition, which {@code RepartitionSteps} explains. The nodes keep all state, so an interrupted
+ * repartition simply begins again. This class is not thread-safe.
+ */
+public final class Repartition {
+    private static final int ASK_MILLIS = 10_000;
+    private static final long PAUSE_MILLIS = 250;
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+    /** For so long, a plan waits for nodes that have just started. */
+    private static final long SETTLE_NANOS = 10 * NANOS_PER_SECOND;
+
+    /** A step fails if it makes no progress for this many times the expected pause. */
+    private static final int PATIENCE = 12;
+
+    /**
+     * @param ring the ring in force. It may lack what the operator has asked for: an earlier command may have decided on another
+     *     number, or a key with braces has arrived after the check
+     * @param missed the running nodes that have no new replicas, because a command went on without them
+     */
+    public record Outcome(RingRecord ring, Set<Integer> missed) {}
+
+    private final Members members;
+    private final Outside outside;
+    private final Optional<String> secret;
+    private final Closure wanted;
+    private final Set<Integer> without;
+    private final Consumer<String> progress;
+
+    // Set by each call of plan().
+    private String clusterName;
+    private List<NodeTarget> nodes;
+    private RepartitionPlan plan;
+    private long attempt;
+    private long checkedRevision;
+
+    private Optional<Closure> decision = Optional.empty();
+    private long shownNanos;
+
+    /** @param progress receives a line for each step */
+    public Repartition(
+            Members members, Optional<String> secret, Closure wanted, Set<Integer> without, Consumer<String> progress) {
+        this.members = members;
+        this.secret = secret;
+        this.wanted = wanted;
+        this.without = new TreeSet<>(without);
+        this.progress = progress;
+        outside = members.outside();
+    }
+
+    /**
+     * Finds out what is left to do, and checks all that could go wrong during the outage. Changes nothing.
+     *
+     * @throws CommandFailedException if the repartition is not possible now
+     */
+    public RepartitionPlan plan() throws InterruptedException {
+        attempt = outside.random().nextLong();
+        Members.Found found = members.findByName();
+        clusterName = found.name();
+        nodes = found.nodes().stream()
+                .filter(node -> found.ring().has(node.id()) && !without.contains(node.id()))
+                .toList();
+        await(SETTLE_NANOS, () -> {
+            plan = new RepartitionPlan(askAll(), without, wanted);
+            Optional<String> mistake =
+                    plan.mistake(NodeReport.ringOf(plan.reports()).orElse(found.ring()));
+            if (mistake.isPresent()) {
+                throw new CommandFailedException(mistake.get() + ".");
+            }
+            return plan.obstacle();
+        });
+        if (plan.stage() == RepartitionPlan.Stage.OPEN) {
+            check();
+        }
+        return plan;
+    }
+
+    private void check() throws InterruptedException {
+        Set<List<String>> records =
+                Set.copyOf(order(Step.CHECK, wanted, 0, nodes).values());
+        List<String> record = records.iterator().next();
+        if (records.size() > 1 || Long.parseLong(record.get(2)) != plan.ring().version()) {
+            throw new CommandFailedException(
+                    "the ring or the settings are changing. Wait until \"ringleader apply\" has finished.");
+        }
+        checkedRevision = Long.parseLong(record.get(0));
+    }
+
+    /**
+     * Carries out the last {@link #plan}, and returns when all new partitions have a leader.
+     *
+     * @throws CommandFailedException if a node fails or refuses a step
+     */
+    public Outcome carryOut() throws InterruptedException {
+        return switch (plan.stage()) {
+            case OPEN, CLOSED -> switchTo(cut(close()));
+            case SWITCHING ->
+                switchTo(plan.reports().stream()
+                        .filter(node -> node.ring().equals(Optional.of(plan.ring())))
+                        .mapToLong(RepartitionState::clusterOf)
+                        .findFirst()
+                        .orElseThrow());
+            case DONE -> new Outcome(plan.ring(), Set.of());
+        };
+    }
+
+    /** Returns what partition 0 has decided. */
+    private Closure close() throws InterruptedException {
+        progress.accept("Closing " + plan.ring().partitions() + " partitions");
+        order(
+                Step.CLOSE,
+                RepartitionState.decision(plan.reports()).orElse(wanted),
+                checkedRevision,
+                nodes.subList(0, 1));
+        await(patienceNanos(), () -> {
+            decision = RepartitionState.decision(askAll().stream()
+                    .filter(node -> RepartitionState.clusterOf(node) == closedCluster())
+                    .toList());
+            return decision.isPresent() ? Optional.empty() : Optional.of("no closed replica of partition 0 answers");
+        });
+        return decision.orElseThrow();
+    }
+
+    /** Returns the id of the next cluster. */
+    private long cut(Closure decided) throws InterruptedException {
+        progress.accept("Waiting for the last transactions");
+        Collection<List<String>> drained = order(Step.DRAIN, decided, 0, nodes).values();
+        long lastCas = drained.stream()
+                .mapToLong(words -> Long.parseLong(words.get(0)))
+                .max()
+                .orElseThrow();
+        boolean doKeysStay = drained.stream().allMatch(words -> words.get(1).equals("true"));
+        if (!doKeysStay) {
+            progress.accept("A key with braces has arrived after the check, so partition keys stay off");
+        }
+        progress.accept("Cutting them into " + decided.partitions() + " partitions");
+        Closure possible = new Closure(decided.partitions(), decided.wantsPartitionKeys() && doKeysStay);
+        return compare(order(Step.CUT, possible, lastCas, nodes));
+    }
+
+    /** Checks that all replicas of each child have the same items. Returns the id of the next cluster. */
+    static long compare(SortedMap<Integer, List<String>> cuts) {
+        String id = cuts.get(cuts.firstKey()).get(0);
+        Map<String, Map<String, List<Integer>>> nodesBySum = new TreeMap<>();
+        cuts.forEach((node, words) -> {
+            if (!words.get(0).equals(id)) {
+                throw new CommandFailedException("nodes " + cuts.firstKey() + " and " + node
+                        + " know different settings or recoveries. Check that they reach each other.");
+            }
+            for (String word : words.subList(1, words.size())) {
+                nodesBySum
+                        .computeIfAbsent(word.substring(0, word.indexOf(':')), any -> new TreeMap<>())
+                        .computeIfAbsent(word, any -> new ArrayList<>())
+                        .add(node);
+            }
+        });
+        nodesBySum.forEach((partition, groups) -> {
+            if (groups.size() > 1) {
+                throw new CommandFailedException(
+                        "the nodes " + groups.values() + " have cut different items for partition " + partition
+                                + ". Stop the node that differs, check its memory, and delete the directory \"next\" in its data directory. Then start the node, or add --without.");
+            }
+        });
+        return Long.parseLong(id);
+    }
+
+    private Outcome switchTo(long nextId) throws InterruptedException {
+        progress.accept("Starting the nodes with their new partitions");
+        Set<Integer> missed = new TreeSet<>();
+        List<NodeReport> switched = new ArrayList<>();
+        await(patienceNanos(), () -> {
+            Optional<String> obstacle = Optional.empty();
+            List<NodeReport> reports = askAll();
+            switched.clear();
+            for (int i = 0; i < nodes.size(); i++) {
+                NodeReport node = reports.get(i);
+                if (RepartitionState.clusterOf(node) == nextId && node.ring().isPresent()) {
+                    switched.add(node);
+                    continue;
+                }
+                String answer = node.isUp()
+                        ? sendSwitch(nodes.get(i), node, nextId)
+                        : node.problem().orElseThrow();
+                if (answer.equals("OK missed")) {
+                    missed.add(node.id());
+                } else {
+                    obstacle = Optional.of("node " + node.id() + " has not started with its new partitions (" + answer
+                            + "). Read its log. If it is lost, add --without " + node.id());
+                }
+            }
+            return obstacle.or(() -> leaderless(switched));
+        });
+        switched.forEach(node -> missed.remove(node.id()));
+        return new Outcome(NodeReport.ringOf(switched).orElseThrow(), missed);
+    }
+
+    private String sendSwitch(NodeTarget node, NodeReport report, long nextId) {
+        try (Orders orders = new Orders(members, clusterName, secret)) {
+            return orders.ask(
+                    node,
+                    new RepartitionOrder(
+                            Step.SWITCH,
+                            RepartitionState.clusterOf(report),
+                            attempt,
+                            wanted.partitions(),
+                            wanted.wantsPartitionKeys(),
+                            nextId));
+        } catch (IOException e) {
+            return Reason.of(e); // the node closes its connections when it switches
+        }
+    }
+
+    private static Optional<String> leaderless(List<NodeReport> switched) {
+        return IntStream.range(
+                        0,
+                        NodeReport.ringOf(switched).map(RingRecord::partitions).orElse(1))
+                .filter(partition -> !RepartitionState.hasLeader(switched, partition))
+                .mapToObj(partition -> "the new partition " + partition + " has no leader. See \"ringleader status\"")
+                .findFirst();
+    }
+
+    // ---- asking and waiting
+
+    private SortedMap<Integer, List<String>> order(Step step, Closure target, long operand, List<NodeTarget> receivers)
+            throws InterruptedException {
+        RepartitionOrder order = new RepartitionOrder(
+                step, closedCluster(), attempt, target.partitions(), target.wantsPartitionKeys(), operand);
+        shownNanos = outside.monotonicNanos();
+        try (Orders orders = new Orders(members, clusterName, secret)) {
+            return orders.carryOut(order, receivers, patienceNanos(), this::showProgress);
+        }
+    }
+
+    private void showProgress(int replicasRead) {
+        if (outside.monotonicNanos() - shownNanos > 2 * NANOS_PER_SECOND) {
+            shownNanos = outside.monotonicNanos();
+            progress.accept("  the slowest node has read " + replicasRead + " of at most "
+                    + plan.ring().replicaBound() + " replicas");
+        }
+    }
+
+    private long closedCluster() {
+        return RepartitionState.clusterOf(plan.reports().get(0));
+    }
+
+    private long patienceNanos() {
+        return PATIENCE * plan.pauseSeconds() * NANOS_PER_SECOND;
+    }
+
+    private List<NodeReport> askAll() throws InterruptedException {
+        return NodeTarget.ask(nodes, members.login(), ASK_MILLIS);
+    }
+
+    private interface Attempt {
+        /** Returns the obstacle; empty after a success. */
+        Optional<String> run() throws InterruptedException;
+    }
+
+    private void await(long maxNanos, Attempt work) throws InterruptedException {
+        long beganNanos = outside.monotonicNanos();
+        for (Optional<String> obstacle = work.run(); obstacle.isPresent(); obstacle = work.run()) {
+            if (outside.monotonicNanos() - beganNanos > maxNanos) {
+                throw new CommandFailedException(obstacle.get() + ".");
+            }
+            outside.sleep(PAUSE_MILLIS);
+        }
+    }
+}

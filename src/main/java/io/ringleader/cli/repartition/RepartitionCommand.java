@@ -1,0 +1,112 @@
+package io.ringleader.cli.repartition;
+
+import io.ringleader.cli.client.ClusterOption;
+import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.Subcommand;
+import io.ringleader.config.ConfigException;
+import io.ringleader.config.RingRecord;
+import io.ringleader.store.command.Closure;
+import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code ringleader repartition}: multiplies the partitions of a cluster, and may switch partition keys on. */
+@Command(
+        name = "repartition",
+        description = {
+            "Gives the cluster more partitions, or partition keys. Clients get errors meanwhile.",
+            "The command checks all nodes, says how long the outage will probably be, and asks. After any failure, repeat it."
+        },
+        sortOptions = false,
+        mixinStandardHelpOptions = true)
+public final class RepartitionCommand extends Subcommand {
+    @Mixin
+    private ClusterOption cluster;
+
+    @Option(
+            names = "--partitions",
+            required = true,
+            paramLabel = "N",
+            description = "A multiple of the present number.")
+    private int partitions;
+
+    @Option(names = "--partition-keys", description = "Also switch partition keys on. No stored key may have braces.")
+    private boolean wantsPartitionKeys;
+
+    @Option(names = "--without", split = ",", paramLabel = "ID", description = "Continue without these lost nodes.")
+    private Set<Integer> without = new TreeSet<>();
+
+    @Option(names = "--yes", description = "Do not ask.")
+    private boolean isConfirmed;
+
+    @Override
+    public Integer call() throws ConfigException, InterruptedException {
+        Repartition repartition = new Repartition(
+                cluster.members(),
+                cluster.secret(),
+                new Closure(partitions, wantsPartitionKeys),
+                without,
+                out()::println);
+        RepartitionPlan plan = repartition.plan();
+        if (plan.stage() == RepartitionPlan.Stage.OPEN) {
+            announce(plan);
+            if (!isConfirmed) {
+                requireYes("Begin the outage?", "nothing has changed");
+                plan = repartition.plan(); // the operator may have thought for minutes
+            }
+        } else if (plan.stage() != RepartitionPlan.Stage.DONE) {
+            out().println("An earlier repartition is unfinished. This command finishes it.");
+        }
+        Repartition.Outcome outcome;
+        try {
+            outcome = repartition.carryOut();
+        } catch (CommandFailedException e) {
+            throw new CommandFailedException(e.getMessage()
+                    + " Then repeat this command. No item is lost, but clients may get errors until then.");
+        }
+        report(outcome, plan.stage());
+        if (!plan.isReachedBy(outcome.ring())) {
+            throw new CommandFailedException(
+                    "the cluster serves, but not with the partitions that you have asked for. Repeat this command.");
+        }
+        return ExitCode.OK;
+    }
+
+    private void announce(RepartitionPlan plan) {
+        RingRecord now = plan.ring();
+        out().println("The partitions change from " + now.partitioning() + " to "
+                + now.repartitioned(partitions, wantsPartitionKeys).partitioning() + ". The nodes have room for that.");
+        out().println("CLIENTS WILL GET ERRORS for about " + plan.pauseSeconds()
+                + " s. Each proxy ends, and its supervisor must start it again.");
+        if (wantsPartitionKeys && !now.hasPartitionKeys()) {
+            out().println("Proxies before release 1.0.0 cannot serve partition keys, so upgrade them first.");
+        }
+    }
+
+    private void report(Repartition.Outcome outcome, RepartitionPlan.Stage stage) {
+        RingRecord ring = outcome.ring();
+        out().println("The cluster serves with " + ring.partitions() + " partitions"
+                + (ring.hasPartitionKeys() ? " and partition keys." : "."));
+        if (ring.firstPartitions() == 0) {
+            return;
+        }
+        out().println("\nIf the nodes have a configuration file, write these lines into it. They need no restart.\n");
+        out().println("    [cluster]\n    partitions = " + ring.partitions()
+                + (ring.hasPartitionKeys() ? "\n    partition_keys = true" : ""));
+        out().println("    [ring]\n    version = " + ring.version() + "\n    first_partitions = "
+                + ring.firstPartitions() + "\n");
+        if (stage != RepartitionPlan.Stage.DONE) {
+            out().println("Each data directory keeps the old files in before-ring-..., until you delete them.");
+        }
+        Set<Integer> absent = new TreeSet<>(without);
+        absent.addAll(outcome.missed());
+        if (!absent.isEmpty()) {
+            out().println(
+                            "Nodes " + absent
+                                    + " lack the new partitions. Start them with empty directories and the new lines, or remove them from the ring.");
+        }
+    }
+}

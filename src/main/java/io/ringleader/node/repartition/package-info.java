@@ -1,0 +1,8 @@
+/**
+ * A node's part of {@code ringleader repartition}: it closes the partitions, and cuts its own replicas into the replicas of the
+ * next cluster.
+ *
+ * <p>Read {@code RepartitionSteps} first. {@code Survey} finds out whether the next replicas fit, and {@code NextCluster} writes
+ * them. {@code RepartitionOrders} checks the orders, and runs each step as a {@code Job}.
+ */
+package io.ringleader.node.repartition;
