@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.it.KeptBytes;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.Closure;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.ItemAttributes;
@@ -124,6 +125,7 @@ class KeptEntriesTest {
         run("run-to-abort", 2, Command.append("b", "0"), Command.delete("r"), Command.set("new", "z"));
         run("run-open", 5, Command.touch("r", 100), Command.decr("b", 1), Command.get("a"));
 
+        general("close", out -> new Closure(64, true).writeCommand(out, 2));
         waiter("prepare-with-start-time", 1);
         waiter("prepare-waiting", 2);
         item("fetch-of-old-proxy", "q", new ItemCommand().fetch().with(Options.UNSEEN));
@@ -261,6 +263,10 @@ class KeptEntriesTest {
         requireState(OF_FABE4457, "results with runs", "store snapshot with a run");
         requireState(WITH_QUEUE, "results with a queue", "store snapshot 7");
         requireState(WITH_UPDATES, "results with updates", "store snapshot 7 with updates");
+        requireState(
+                List.of("set", "tr-prepare-with-start-time", "close", "add"),
+                "results with a closure",
+                "store snapshot 8");
     }
 
     private static void requireState(List<String> commands, String results, String snapshot) {

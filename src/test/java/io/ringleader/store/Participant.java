@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.command.Closure;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.ItemCommand;
@@ -163,6 +164,9 @@ public final class Participant {
                 1,
                 out -> TransactionCommands.run(out, id(number), 0, PATIENCE_MILLIS, participants, encoded));
         ResultReader reader = firstResult();
+        if (reader.code() == Result.CLOSED) {
+            return List.of("CLOSED");
+        }
         return reader.code() == Result.RAN
                 ? Results.decode(reader.buffer(), reader.valueOffset(), reader.valueLength())
                 : List.of(Vote.name(reader.vote()) + " " + reader.part());
@@ -187,7 +191,19 @@ public final class Participant {
     private String entry(Consumer<ByteWriter> command) {
         apply(CommandBatch.TRANSACTION_CHANNELS + COORDINATOR, 1, command);
         ResultReader reader = firstResult();
+        if (reader.code() == Result.CLOSED) {
+            return "CLOSED";
+        }
         return Vote.name(reader.vote()) + (reader.part() < 0 ? "" : " " + reader.part());
+    }
+
+    String close(int partitions) {
+        return control(out -> new Closure(partitions, false).writeCommand(out, 1));
+    }
+
+    String control(Consumer<ByteWriter> command) {
+        apply(1, 1, command);
+        return Results.decode(results).get(0);
     }
 
     /** Returns the result; none if the flush waits for a transaction. */
