@@ -26,7 +26,7 @@ class TransactionExamplesTest {
             run(client, example.group(1).lines().toList());
             found++;
         }
-        assertThat(found).isEqualTo(2);
+        assertThat(found).isEqualTo(3);
     }
 
     private static void run(TextClient client, List<String> lines) {

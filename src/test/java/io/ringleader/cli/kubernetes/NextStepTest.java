@@ -29,6 +29,8 @@ class NextStepTest {
             world.dead.addAll(world.pods.keySet());
             world.want(3, World.SETTINGS.replace("= 8", "= 16"));
         }),
+        PARTITION_KEYS(
+                "has no partition keys", world -> world.want(3, World.SETTINGS + "cluster.partition_keys = true")),
         REPLICAS("at least 3", world -> world.want(5, World.SETTINGS + "cluster.replicas = 1")),
         TINY_MEMORY("at least 256 MiB", world -> world.memoryBytes = 100 * World.MIB),
         EMPTY_SECRET("Secret is empty", world -> world.file = Optional.empty()),

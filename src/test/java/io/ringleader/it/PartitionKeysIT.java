@@ -1,0 +1,65 @@
+package io.ringleader.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.lab.common.SocketClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** No process without partition keys may work in a cluster with partition keys, because it would misplace keys. */
+@Timeout(180)
+class PartitionKeysIT {
+    private static final Map<String, Object> WITH_KEYS =
+            Map.of("cluster.partition_keys", true, "cluster.allow_proxies", true);
+    private static final EarlierRelease OLDER = EarlierRelease.of("0.10.0");
+
+    @RegisterExtension
+    final Processes processes = Processes.untilEndOfTest();
+
+    @Test
+    void anOlderNodeIsRefusedAndBothLogsNameTheRemedy() throws IOException, InterruptedException {
+        ProcessCluster cluster = new ProcessCluster(processes, WITH_KEYS);
+        Path without = cluster.directory.resolve("without.toml");
+        cluster.writeConfig(without, Map.of());
+        cluster.node(2).withJar(OLDER.jar()).withConfig(without).start();
+        cluster.node(1).start();
+
+        for (ProcessNode node : cluster.nodes.subList(0, 2)) {
+            node.awaitLog("all nodes need partition_keys = true, and release 1.0.0 or later");
+            assertThat(node.log()).doesNotContain("Connected to node");
+        }
+    }
+
+    @Test
+    void onlyANewProxyIsServed() throws IOException, InterruptedException {
+        ProcessCluster cluster = ProcessCluster.alone(processes, WITH_KEYS).start();
+        ProcessProxy older = new ProcessProxy(processes, OLDER.jar(), cluster.clientAddresses());
+        ProcessProxy newer = new ProcessProxy(processes, cluster.clientAddresses());
+
+        older.awaitReadyz("503", "partition keys", "Upgrade this proxy");
+        newer.awaitReady();
+        try (SocketClient client = newer.connect()) {
+            assertThat(client.store("set", "cart:{17}", "x")).isEqualTo("STORED");
+        }
+        assertThat(processes
+                        .ringleader("keys", "--by", "partition-key", "--config", cluster.config())
+                        .with(0))
+                .containsPattern("\\{17} +1 ");
+    }
+
+    @Test
+    void aNodeWithoutAFileNamesTheMissingOption() throws IOException {
+        ProcessCluster cluster = ProcessCluster.alone(processes, WITH_KEYS).start();
+        cluster.killAll();
+        ProcessNode node = cluster.node(1);
+
+        assertThat(processes
+                        .ringleader("serve", "--data=" + node.data, "--port=" + node.clientPort)
+                        .with(1))
+                .contains("was written with --partition-keys. Add the option");
+    }
+}
