@@ -14,17 +14,15 @@ import io.ringleader.node.replica.LeaderRule.Fitness;
 import io.ringleader.node.replica.LeaderRule.Voter;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.HardState;
-import io.ringleader.raft.Message;
 import io.ringleader.raft.Progress;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.Role;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
-/** Collects the facts for the {@link LeaderPolicy} of one replica, carries out its decisions, and times urgent elections. */
+/** Collects the facts for the {@link LeaderPolicy} of one replica, and carries out its decisions. */
 final class Leadership {
-    /** When the process of a leader has ended, each voter campaigns this much later than the voter before it. */
-    private static final long TURN_NANOS = 20 * Clock.NANOS_PER_MILLI;
+    final EarlyElection earlyElection;
 
     private final PartitionGroup group;
     private final Raft raft;
@@ -33,8 +31,6 @@ final class Leadership {
     private final LeaderPolicy policy;
     private final BooleanSupplier hasReadLeases;
     private final long frozenNanos;
-    /** The last term in which this leader has aborted a transfer; -1 if it never did. */
-    private long abortedInTerm = -1;
     /** The term of the last vote that the policy knows, or that is from before the start. */
     private long votedInTerm;
 
@@ -46,6 +42,7 @@ final class Leadership {
         this.health = health;
         this.hasReadLeases = hasReadLeases;
         policy = new LeaderPolicy(times);
+        earlyElection = new EarlyElection(group, health);
         votedInTerm = raft.votedFor() == HardState.NOBODY ? 0 : raft.term();
         frozenNanos = Math.max(PartitionTimes.GAP_NANOS, times.electionTimeoutMinNanos());
     }
@@ -160,47 +157,6 @@ final class Leadership {
         } else {
             raft.paused(pausedNanos, nowNanos);
         }
-    }
-
-    /** Called when the process of a node has probably ended. If it was the leader, the voters campaign in turn. */
-    void onProcessEnded(int node, long nowNanos) {
-        if (raft.isTransferring()) {
-            raft.abortTransferTo(group.voterOn(node));
-            abortedInTerm = raft.isTransferring() ? abortedInTerm : raft.term();
-        }
-        // If the partition has no leader, the process may have been its next candidate.
-        if (group.leader() == node || raft.leader() == HardState.NOBODY || raft.isElectionUrgent(nowNanos)) {
-            campaignInTurn(nowNanos);
-        }
-    }
-
-    /**
-     * Passes the message to Raft. Suppose the target of a transfer has begun a term, and is killed before all voters know
-     * that term. The term has no leader, but deposes the old leader, at the latest when the target returns. So the old
-     * leader campaigns at once, and its pre-vote tells its followers that it leads no more.
-     *
-     * @return whether the message has shown such a term, so that the election may be urgent now
-     */
-    boolean receive(Message message, long nowNanos) {
-        // A pre-vote has the term after the term of its sender (thesis §9.6).
-        boolean hasLeaderLeft = message instanceof Message.PreVote
-                && message.from() == raft.leader()
-                && message.term() - 1 > raft.term();
-        boolean isDeposed =
-                message instanceof Message.AppendReply && abortedInTerm == raft.term() && message.term() > raft.term();
-        if (hasLeaderLeft) {
-            campaignInTurn(nowNanos);
-        }
-        raft.receive(message, nowNanos);
-        if (isDeposed) {
-            raft.leaderEnded(0, nowNanos);
-        }
-        return hasLeaderLeft || isDeposed;
-    }
-
-    private void campaignInTurn(long nowNanos) {
-        int turn = LeaderRule.turn(health.voters(group, nowNanos), health.own(group));
-        raft.leaderEnded(TURN_NANOS * Math.max(0, turn), nowNanos);
     }
 
     // ---- facts

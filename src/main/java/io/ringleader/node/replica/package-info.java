@@ -1,6 +1,30 @@
 /**
  * This node's replicas. {@link io.ringleader.node.replica.RaftHost} runs one Raft for each partition, and passes their
- * work to the log, store and snapshot loops. It lists its parts in the order in which you can read them.
+ * work to the log, store and snapshot loops. To follow a {@code set}, read these classes:
+ *
+ * <pre>
+ *   RaftHost                  passes events to each Raft, and carries out the effects
+ *   Groups, PartitionGroup    all replicas, and one replica
+ *   Writes, Proposals         propose a batch, and remember who waits for it
+ *   GroupCommit               passes the records of all replicas to the log
+ *   AppendSender              sends entries to the followers
+ *   ApplyQueue, ApplyCursor   pass committed entries to the store
+ * </pre>
+ *
+ * <p>Each other topic has its own classes. Begin with the first class of a row:
+ *
+ * <pre>
+ *   reads                   ReplicaReads, ReadRounds, ReadRound, ReadLeases, LeaseNote
+ *   who leads               LeaderRule, LeaderPolicy, Leadership, Leaderships, EarlyElection, Backoff
+ *   slow nodes              HealthReports, Health, Pauses, Stall
+ *   snapshots               GroupSnapshots, SnapshotState, SnapshotSchedule, SnapshotRoom
+ *   replicas come and go    Replicas, MovePlanner, ReplicaLifecycle, GroupLoader, RaftFactory, ReplicaTrash
+ *   memory for entries      Backpressure, Unsynced, PayloadReads
+ *   memory for items        MemoryShares, Evictions, Shortage
+ *   checks                  ReplicaComparison, ReplicaDigests, LastWrites
+ *   reports for operators   RaftWatch, LastElection, LeaderlessAdvice
+ *   links and settings      RaftLinks, OtherNodes, ResultOutbox, RaftLimits, RaftTimes
+ * </pre>
  *
  * <p>Only the raft loop uses the classes of this package, unless a comment names another loop.
  */
