@@ -24,13 +24,18 @@ import java.util.stream.IntStream;
  * One <em>attempt</em> to commit a transaction. The <em>participants</em> are the partitions that have some of its keys.
  *
  * <ol>
- *   <li>The attempt sends a PREPARE to each participant, and collects the votes. If a key is locked, the participant answers
- *       WAITING, and sends its vote later in a {@link Notice}.
+ *   <li>The attempt sends a PREPARE to each participant. A participant that votes YES has the PREPARE in its log, and locks its keys.
  *   <li>The votes decide: the transaction is committed when all participants have voted YES. The attempt sends COMMIT or ABORT
- *       until each participant has confirmed it.
+ *       until each participant has confirmed it. A single participant commits with its vote, and needs no second phase.
  * </ol>
  *
- * <p>Until the decision, the attempt can {@linkplain #withdraw withdraw} from its participants, so that they release its keys.
+ * <p>The attempt writes nothing to a disk. If its process dies, a node collects the same votes, and finds the same outcome.
+ *
+ * <p>If a key is locked, the participant answers WAITING, and sends its vote later in a {@link Notice}. Until the decision, the attempt
+ * can {@linkplain #withdraw withdraw} from its participants, so that they release its keys. It does so if a vote is late, or if it
+ * waits and is <em>wounded</em>: an older transaction or a plain command waits for one of its keys. This prevents deadlocks.
+ *
+ * <p>You need two other files: {@link Vote} explains each answer, and {@link io.ringleader.store.Ballot} derives the outcome.
  */
 final class TwoPhaseCommit implements ResultHandler {
     private static final byte NONE = 0;
@@ -50,16 +55,20 @@ final class TwoPhaseCommit implements ResultHandler {
     }
 
     final TransactionId id;
+    /** Has the commands. After each answer, it decides whether to reply to the client, or to begin another attempt. */
     final CommitRequest request;
+    /** Keeps the ballot, and the details for the reply. */
     final Votes votes;
     /** Ascending. The index of a partition in this array is the number of the participant. */
     final int[] partitions;
 
     private final Participant[] participants;
+    /** Decides which of two transactions is older. */
     private final long startTime;
     /** Groups of partitions. The attempt asks a group when all earlier groups have voted. */
     private final List<int[]> order;
 
+    /** What all attempts of this gateway share, such as the router. */
     private final Attempts attempts;
 
     private boolean hasWaited;
@@ -83,10 +92,10 @@ final class TwoPhaseCommit implements ResultHandler {
     /**
      * Asks the next group if all earlier participants have voted. Usually there is only one group.
      *
-     * <p>Gives up if this process has taken a higher incarnation since the attempt began. Suppose other nodes have noticed the
-     * higher incarnation, and have aborted the attempt as if its process had died. A participant forgets this abort when it gets
-     * a transaction of the higher incarnation. If this participant then got a PREPARE, it would vote YES, and would be the only
-     * participant that commits.
+     * <p>Gives up if this process has taken a higher incarnation since the attempt began, as if it had restarted.
+     * Suppose other nodes have noticed the higher incarnation, and have aborted the attempt. A participant forgets
+     * this abort when it gets a transaction of the higher incarnation. If this participant then got a PREPARE, it would vote YES,
+     * and would be the only participant that commits.
      */
     void prepare() {
         for (int[] group : order) {
@@ -129,6 +138,7 @@ final class TwoPhaseCommit implements ResultHandler {
         }
     }
 
+    /** Called with each answer of a participant, in both phases. The slot is the number of the participant. */
     @Override
     public void onResult(boolean write, long slot, byte[] buffer, int offset, int end) {
         ResultReader result = ResultReader.first(buffer, offset, end);
@@ -137,6 +147,7 @@ final class TwoPhaseCommit implements ResultHandler {
         require(answered != NONE, "each request to a participant has one result");
         participants[i].inFlight = NONE;
         if (result.code() == Result.RAN) {
+            // A run is a transaction of pipelined commands. Its YES comes with their results.
             int from = result.valueOffset();
             votes.onRan(i, Arrays.copyOfRange(buffer, from, from + result.valueLength()));
             onVote(i, Vote.YES, NO_PART);
@@ -157,6 +168,7 @@ final class TwoPhaseCommit implements ResultHandler {
         }
     }
 
+    /** @param part the command or condition that has caused a refusal */
     private void onVote(int i, byte vote, int part) {
         participants[i].waits = false;
         boolean wasOpen = votes.outcome() == Outcome.OPEN;
@@ -288,6 +300,7 @@ final class TwoPhaseCommit implements ResultHandler {
         }
     }
 
+    /** Called when the router has given up a request. The attempt repeats each request except a PREPARE. */
     @Override
     public void onFailure(boolean write, long slot, Failure failure) {
         int i = (int) slot;
