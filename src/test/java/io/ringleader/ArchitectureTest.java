@@ -187,6 +187,8 @@ class ArchitectureTest {
             "gateway.Durations",
             "gateway.Fields",
             "gateway.GatewayLimits",
+            "gateway.LockDelays",
+            "gateway.LockTimes",
             "gateway.Servers",
             "gateway.SettingsInForce",
             "node.Environment");

@@ -14,7 +14,7 @@ public record BatchCut(long resultMaxBytes, int itemMaxBytes) {
     /** The batches of nodes are not cut. */
     public static final BatchCut NEVER = new BatchCut(Long.MAX_VALUE, 0);
 
-    /** The largest result, apart from its key and value. */
+    /** The largest result, apart from its key and value. For example, the result of {@code ma n} has 39 bytes. */
     public static final int RESULT_BYTES = 40;
 
     /** Arithmetic may have the option VALUE, too, but returns only a number. */

@@ -1,6 +1,6 @@
 package io.ringleader.gateway.routing;
 
-import io.ringleader.loop.Clock;
+import io.ringleader.gateway.LockDelays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -12,11 +12,6 @@ final class ContendedKeys {
     /** A key takes about 100 bytes. */
     private static final int KEYS_MAX = 128;
 
-    private static final long REMEMBERED_NANOS = 1_000 * Clock.NANOS_PER_MILLI;
-
-    /** A little less than a node delays its answer for a locked key. */
-    private static final long STUCK_NANOS = 40 * Clock.NANOS_PER_MILLI;
-
     /** @param sinceNanos since when this router has watched the lock without a gap */
     private record Stop(long sinceNanos, long lastNanos, boolean isStuck) {}
 
@@ -24,7 +19,8 @@ final class ContendedKeys {
 
     void onStopped(long key, boolean isSecondTry, long nowNanos) {
         Stop last = oldestFirst.get(key);
-        boolean isStuck = last != null && (last.isStuck || (isSecondTry && nowNanos - last.sinceNanos >= STUCK_NANOS));
+        boolean isStuck =
+                last != null && (last.isStuck || (isSecondTry && nowNanos - last.sinceNanos >= LockDelays.STUCK_NANOS));
         long sinceNanos = isSecondTry || isStuck ? watchedSince(key, nowNanos) : nowNanos;
         put(key, new Stop(sinceNanos, nowNanos, isStuck));
     }
@@ -42,7 +38,7 @@ final class ContendedKeys {
 
     private long watchedSince(long key, long nowNanos) {
         Stop last = oldestFirst.get(key);
-        return last != null && nowNanos - last.lastNanos < REMEMBERED_NANOS ? last.sinceNanos : nowNanos;
+        return last != null && nowNanos - last.lastNanos < LockDelays.REMEMBERED_NANOS ? last.sinceNanos : nowNanos;
     }
 
     private void put(long key, Stop stop) {
@@ -58,7 +54,8 @@ final class ContendedKeys {
         long stuckNanos = settings.commandTimeoutNanos();
         oldestFirst
                 .values()
-                .removeIf(stop -> nowNanos - stop.lastNanos > (stop.isStuck ? stuckNanos : REMEMBERED_NANOS));
+                .removeIf(
+                        stop -> nowNanos - stop.lastNanos > (stop.isStuck ? stuckNanos : LockDelays.REMEMBERED_NANOS));
     }
 
     boolean isEmpty() {

@@ -142,7 +142,7 @@ final class DeferredCommands {
         hasChanged = true;
         behind.clear();
         for (Command each : waiting) {
-            if (nowNanos - each.askedNanos() >= settings.commandTimeoutNanos() / 2) {
+            if (nowNanos - each.askedNanos() >= settings.behindNanos()) {
                 behind.add(each.client());
             }
         }

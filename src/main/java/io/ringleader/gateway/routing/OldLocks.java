@@ -1,11 +1,12 @@
 package io.ringleader.gateway.routing;
 
+import io.ringleader.gateway.LockTimes;
 import io.ringleader.loop.Clock;
 import java.util.Arrays;
 
 /**
  * Decides whether a command fails after a partition has refused it for an old lock. A partition refuses commands once a
- * lock is older than half of the command timeout. But a lock also ages while no leader can end it, as after a crash of all
+ * lock is older than {@link LockTimes#commandsFail}. But a lock also ages while no leader can end it, as after a crash of all
  * nodes. So commands fail only after this router itself has watched the partition's old locks for that time.
  */
 final class OldLocks {
@@ -42,6 +43,6 @@ final class OldLocks {
         // A write that timed out during another try would have an unknown outcome.
         long neededNanos = 2 * (PAUSE_NANOS + tryNanos) + timeoutNanos / 20;
         boolean hasTime = nowNanos + neededNanos < batch.askedNanos() + timeoutNanos;
-        return hasTime && nowNanos - sinceNanos[partition] < timeoutNanos / 2;
+        return hasTime && nowNanos - sinceNanos[partition] < LockTimes.commandsFail(timeoutNanos);
     }
 }

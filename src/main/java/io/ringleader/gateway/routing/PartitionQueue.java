@@ -4,6 +4,7 @@ import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.isAudited;
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.gateway.BatchCut;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.DuplicateTable;
@@ -30,11 +31,6 @@ import java.util.stream.Stream;
  * <p>Commands that have to wait in the partition, for example for a lock, step aside into {@link DeferredCommands}.
  */
 final class PartitionQueue {
-    /**
-     * The result of a write has at most this size, apart from its key and value. For example, the result of
-     * {@code ma n} has 39 bytes.
-     */
-    private static final int RESULT_BYTES = 40;
     /**
      * A batch has at most this many commands, because the store thread executes all of them before it does anything
      * else. Suppose a client sends 100,000 prepends of a few bytes for one item of 1 MiB. They would fit into one batch
@@ -369,7 +365,7 @@ final class PartitionQueue {
      * the command. Returns 0 for a read, because a partition answers only as many reads as fit into one frame.
      */
     long mostResultBytes(long commandBytes, long resultBytes) {
-        return write ? RESULT_BYTES + commandBytes + resultBytes : 0;
+        return write ? BatchCut.RESULT_BYTES + commandBytes + resultBytes : 0;
     }
 
     /**

@@ -66,7 +66,7 @@ public final class PartitionStatus {
      */
     public boolean isBehind(int partition, boolean write, ResultHandler client, long nowNanos) {
         PartitionQueue queue = queues.of(partition, write);
-        return queue.deferred.isBehind(client) || queue.hasWaitedSince(nowNanos - settings.commandTimeoutNanos() / 2);
+        return queue.deferred.isBehind(client) || queue.hasWaitedSince(nowNanos - settings.behindNanos());
     }
 
     /** Returns the error for a command that is refused because its partition {@link #isBehind is behind}. */
@@ -76,7 +76,7 @@ public final class PartitionStatus {
 
     /** Returns whether the partition has answered no batch for half of the command timeout, although it was asked. */
     public boolean isStuck(int partition) {
-        return unansweredSinceNanos[partition] <= clock.monotonicNanos() - settings.commandTimeoutNanos() / 2;
+        return unansweredSinceNanos[partition] <= clock.monotonicNanos() - settings.behindNanos();
     }
 
     /**

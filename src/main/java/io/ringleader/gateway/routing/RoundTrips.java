@@ -1,5 +1,6 @@
 package io.ringleader.gateway.routing;
 
+import io.ringleader.gateway.LockDelays;
 import io.ringleader.loop.Clock;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,8 +16,6 @@ final class RoundTrips {
     private static final int ROUND_TRIPS_OF_FOLLOWER = 2;
     /** Time for a short garbage collection or a large value. */
     private static final long MARGIN_NANOS = 20 * Clock.NANOS_PER_MILLI;
-    /** A healthy replica keeps the read of a locked key for up to this time. */
-    private static final long LOCK_NANOS = 60 * Clock.NANOS_PER_MILLI;
     /** Each round trip moves the average by an eighth of their difference, as in TCP (RFC 6298). */
     private static final int SMOOTHING = 8;
 
@@ -40,6 +39,7 @@ final class RoundTrips {
     long followerWaitNanos(int leader, boolean mayMeetLock) {
         long roundTripNanos = averageNanos.getOrDefault(leader, waitMaxNanos);
         return Math.min(
-                waitMaxNanos, ROUND_TRIPS_OF_FOLLOWER * roundTripNanos + MARGIN_NANOS + (mayMeetLock ? LOCK_NANOS : 0));
+                waitMaxNanos,
+                ROUND_TRIPS_OF_FOLLOWER * roundTripNanos + MARGIN_NANOS + (mayMeetLock ? LockDelays.LONGEST_NANOS : 0));
     }
 }

@@ -40,6 +40,11 @@ public record RouterSettings(
                 BatchCut.NEVER);
     }
 
+    /** After a wait of this length, a command or a partition is behind: a command that follows would probably time out. */
+    long behindNanos() {
+        return commandTimeoutNanos / 2;
+    }
+
     int rememberedBytes() {
         return Math.min(
                 rememberedMaxBytes,

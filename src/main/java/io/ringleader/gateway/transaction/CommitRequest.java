@@ -4,6 +4,7 @@ import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.gateway.LockTimes;
 import io.ringleader.gateway.transaction.Coordinator.Client;
 import io.ringleader.memcached.Failure;
 import io.ringleader.store.Ballot.Outcome;

@@ -1,5 +1,6 @@
 package io.ringleader.gateway.transaction;
 
+import io.ringleader.gateway.LockTimes;
 import io.ringleader.loop.Clock;
 
 /**

@@ -1,5 +1,6 @@
 package io.ringleader.gateway.transaction;
 
+import io.ringleader.gateway.LockTimes;
 import io.ringleader.store.command.ChannelIds;
 import java.util.OptionalLong;
 
@@ -90,7 +91,7 @@ final class VoteTimer {
      * Otherwise a slow cluster could never commit in this order.
      */
     private long waitNanos() {
-        long mostNanos = LockTimes.commandsFail(settings.timeoutNanos()) / 2;
+        long mostNanos = LockTimes.voteWait(settings.timeoutNanos());
         long moreNanos = followsWithdrawal ? mostNanos : Math.min(mostNanos, firstVoteNanos);
         long nextVoteNanos = asksInTurn ? firstVoteNanos * 9 / 8 : 0;
         return Math.min(Math.max(limitNanos(), nextVoteNanos), settings.voteWaitNanos() + moreNanos);

@@ -3,6 +3,7 @@ package io.ringleader.node.link;
 import io.ringleader.config.ProxyTicket;
 import io.ringleader.gateway.BatchCut;
 import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.LockTimes;
 import io.ringleader.gateway.link.NodeDescription;
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.gateway.transaction.StartTimes;
@@ -185,7 +186,7 @@ final class BatchCheck {
      */
     private void overwriteLockWait(CommandReader prepare) {
         int at = prepare.valueOffset() + TransactionCommands.LOCK_WAIT_AT;
-        ByteWriter.setInt(prepare.buffer(), at, sizes.commandTimeoutMillis() / 2);
+        ByteWriter.setInt(prepare.buffer(), at, (int) LockTimes.commandsFail(sizes.commandTimeoutMillis()));
     }
 
     private long checkRun(CommandReader command, int partition) {

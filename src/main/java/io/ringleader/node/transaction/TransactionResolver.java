@@ -3,11 +3,11 @@ package io.ringleader.node.transaction;
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.gateway.LockTimes;
 import io.ringleader.gateway.routing.ClusterListener;
 import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.gateway.transaction.Coordinator;
-import io.ringleader.gateway.transaction.LockTimes;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Failure;

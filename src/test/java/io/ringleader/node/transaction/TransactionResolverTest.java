@@ -3,7 +3,7 @@ package io.ringleader.node.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.gateway.BatchResult;
-import io.ringleader.gateway.transaction.LockTimes;
+import io.ringleader.gateway.LockTimes;
 import io.ringleader.node.ClientSide;
 import io.ringleader.store.Unsettled;
 import io.ringleader.store.command.Op;

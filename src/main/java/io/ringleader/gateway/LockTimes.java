@@ -1,4 +1,4 @@
-package io.ringleader.gateway.transaction;
+package io.ringleader.gateway;
 
 /**
  * What happens when a transaction or its lock gets old, as shares of the command timeout. The times must keep this order. Each
@@ -7,12 +7,17 @@ package io.ringleader.gateway.transaction;
 public final class LockTimes {
     private LockTimes() {}
 
+    /** A coordinator usually waits at most this long for a vote, and at most this much longer for a slow vote. */
+    public static long voteWait(long timeout) {
+        return commandsFail(timeout) / 2;
+    }
+
     /**
      * At this age, a proxy withdraws a vote if other votes are missing. The withdrawal must reach the leader
      * before the leader pins the vote. Suppose the missing partition has lost its majority: a pinned vote would keep its
-     * keys locked for the whole outage. {@link VoteTimer} has an exception for very slow votes.
+     * keys locked for the whole outage. {@code VoteTimer} has an exception for very slow votes.
      */
-    static long proxyWithdraws(long timeout) {
+    public static long proxyWithdraws(long timeout) {
         return leaderPins(timeout) * 7 / 8;
     }
 
@@ -25,7 +30,7 @@ public final class LockTimes {
     }
 
     /** At this age, plain commands stop waiting for the key. */
-    static long commandsFail(long timeout) {
+    public static long commandsFail(long timeout) {
         return timeout / 2;
     }
 
@@ -33,12 +38,12 @@ public final class LockTimes {
      * A node believes that the transaction of a proxy has at most this age. Suppose a faulty proxy always claims this age: its
      * rivals still become older in time.
      */
-    static long oldestClaim(long timeout) {
+    public static long oldestClaim(long timeout) {
         return timeout * 3 / 4;
     }
 
     /** At this age, a transaction leaves the queues for locks, and begins no further attempt. */
-    static long lastAttempt(long timeout) {
+    public static long lastAttempt(long timeout) {
         return timeout * 9 / 10;
     }
 }
