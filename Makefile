@@ -164,7 +164,8 @@ sim-coverage: build ## Show which branches and marks of the product random seeds
 	@src/lab/bin/sim-coverage.sh $(MINUTES) $(ARGS)
 
 model-check: ## Visit all states of small clusters
-	$(MVN) -DargLine=-Xmx3g -Dtest=ModelCheckerTest test
+	record=$$(src/lab/bin/model-check-record.sh) && unset LARGE_WORLDS_ARE_CHECKED && \
+		$(MVN) "-DargLine=@src/lab/simulator.options -Xmx3g" -Dtest=ModelCheckerTest test && touch "$$record"
 
 mutants: test-classes ## Break the source in every way listed and show which test notices (ONLY=regex of names; TABLE=1: write the table of mutants and tests)
 	@$(LAB_WITH_TESTS).mutants.Trials --only=$(call typed,ONLY) $(if $(TABLE),--table) --seconds $(or $(SECONDS),0.5)
