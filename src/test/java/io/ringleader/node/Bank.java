@@ -7,18 +7,19 @@ import java.util.Random;
 
 /** Accounts in several partitions of a cluster. Transfers between the accounts never change their sum. */
 public final class Bank {
-    static final int ACCOUNTS = 6;
+    public static final int ACCOUNTS = 6;
 
     /** A transaction that gives the keys a, b and c the value "new". */
-    static final String SETS_A_B_C = transaction("set a 0 0 3\r\nnew", "set b 0 0 3\r\nnew", "set c 0 0 3\r\nnew");
+    public static final String SETS_A_B_C =
+            transaction("set a 0 0 3\r\nnew", "set b 0 0 3\r\nnew", "set c 0 0 3\r\nnew");
 
     private final OneThreadCluster cluster;
     private final Random random;
-    int transferred;
-    int refused;
-    int failed;
+    public int transferred;
+    public int refused;
+    public int failed;
 
-    Bank(OneThreadCluster cluster, long seed) {
+    public Bank(OneThreadCluster cluster, long seed) {
         this.cluster = cluster;
         random = new Random(seed);
         for (int i = 0; i < ACCOUNTS; i++) {
@@ -32,7 +33,7 @@ public final class Bank {
                 .replaceFirst("set", "append");
     }
 
-    void transfer(TextClient client, int times) {
+    public void transfer(TextClient client, int times) {
         if (times == 0) {
             return;
         }
@@ -61,7 +62,7 @@ public final class Bank {
         return "cas " + words[1] + " 0 0 " + changed.length() + " " + words[4] + "\r\n" + changed;
     }
 
-    void requireSum(int node) {
+    public void requireSum(int node) {
         int sum = 0;
         for (int i = 0; i < ACCOUNTS; i++) {
             sum += Integer.parseInt(cluster.client(node).value("a" + i));

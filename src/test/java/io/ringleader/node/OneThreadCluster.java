@@ -84,7 +84,7 @@ public class OneThreadCluster extends SimCluster {
     }
 
     /** From now on, each packet takes one to two milliseconds. */
-    OneThreadCluster withLatency() {
+    public OneThreadCluster withLatency() {
         world().latency(1_000_000, 2_000_000);
         return this;
     }
@@ -126,7 +126,7 @@ public class OneThreadCluster extends SimCluster {
      * Sends requests of the binary protocol and a noop through a new client. Returns the answers before the answer to
      * the noop.
      */
-    byte[] askBinary(int node, byte[]... requests) {
+    public byte[] askBinary(int node, byte[]... requests) {
         String end = new String(response(NOOP, 0), ISO_8859_1);
         RawClient client = new RawClient(this, node, new String(join(join(requests), request(NOOP)), ISO_8859_1));
         runUntil(() -> client.text().endsWith(end), 20_000, "the noop is answered");
@@ -153,7 +153,7 @@ public class OneThreadCluster extends SimCluster {
                 .withNodes(replicas, Stream.of(nodes).map(this::member).toList()));
     }
 
-    void apply(RingRecord next) {
+    public void apply(RingRecord next) {
         RingRecord now = ring();
         for (int node : next.nodeIds()) {
             if (!nodes().contains(node) || !(isUp(node) || now.nodes().contains(member(node)))) {
@@ -177,19 +177,19 @@ public class OneThreadCluster extends SimCluster {
     }
 
     /** Asks a node once to put the ring into force, and returns its answer. */
-    String order(int node, RingRecord next) {
+    public String order(int node, RingRecord next) {
         byte[] order = RingOrder.of(next, config().name(), config().peerSecret());
         return client(node)
                 .ask("append " + RingOrder.KEY + " 0 0 " + order.length + "\r\n" + new String(order, ISO_8859_1));
     }
 
     /** Returns a node without a replica of the partition, if there are more nodes than replicas. */
-    int strangerTo(int partition) {
+    public int strangerTo(int partition) {
         return otherThan(config().buildRing().replicas(partition).toArray(Integer[]::new));
     }
 
     /** Returns the first node that is none of these nodes. */
-    int otherThan(Integer... excluded) {
+    public int otherThan(Integer... excluded) {
         return nodes().stream()
                 .filter(id -> !List.of(excluded).contains(id))
                 .findFirst()
@@ -202,7 +202,7 @@ public class OneThreadCluster extends SimCluster {
     }
 
     /** Returns the partitions that the node leads. */
-    List<Integer> ledBy(int node) {
+    public List<Integer> ledBy(int node) {
         return IntStream.range(0, config().partitions())
                 .filter(partition -> leaderOf(partition) == node)
                 .boxed()
@@ -216,7 +216,7 @@ public class OneThreadCluster extends SimCluster {
     }
 
     /** Cuts the power of the node, and starts the node with an empty disk. Returns the old disk. */
-    MemoryDisk restartEmpty(int node) {
+    public MemoryDisk restartEmpty(int node) {
         crash(node);
         MemoryDisk old = wipe(node);
         start(node);
@@ -224,7 +224,7 @@ public class OneThreadCluster extends SimCluster {
     }
 
     /** Sends all commands at once, and returns their answers. */
-    List<String> askAll(TextClient client, List<String> commands) {
+    public List<String> askAll(TextClient client, List<String> commands) {
         List<String> answers = new ArrayList<>();
         commands.forEach(command -> client.send(command, answers::add));
         runUntil(() -> answers.size() == commands.size(), 20_000, "all is answered");
@@ -232,21 +232,21 @@ public class OneThreadCluster extends SimCluster {
     }
 
     /** Sends the text through a new client. Returns all that the client receives, once it has this ending. */
-    String askRaw(int node, String text, String ending) {
+    public String askRaw(int node, String text, String ending) {
         RawClient client = new RawClient(this, node, text);
         runUntil(() -> client.text().endsWith(ending), 10_000, "the answer ends with " + ending.strip());
         return client.text();
     }
 
     /** Returns how much simulated time the work takes. */
-    long millisOf(Runnable work) {
+    public long millisOf(Runnable work) {
         long beganMillis = nowMillis();
         work.run();
         return nowMillis() - beganMillis;
     }
 
     /** Sets the key, requires the answer {@code STORED}, and returns how much simulated time that has taken. */
-    long millisOfSet(TextClient client, String key, String value) {
+    public long millisOfSet(TextClient client, String key, String value) {
         return millisOf(
                 () -> assertThat(client.ask(TextClient.set(key, 0, value))).isEqualTo("STORED"));
     }

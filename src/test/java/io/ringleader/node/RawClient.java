@@ -6,33 +6,33 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** A client of a {@link OneThreadCluster} that collects all received text, for answers without a fixed form. */
-final class RawClient implements ConnectionHandler {
+public final class RawClient implements ConnectionHandler {
     private final StringBuilder received = new StringBuilder();
     private String unsent;
     private Connection connection;
     private boolean closed;
 
     /** Connects, and sends this text. */
-    RawClient(OneThreadCluster cluster, int node, String first) {
+    public RawClient(OneThreadCluster cluster, int node, String first) {
         unsent = first;
         cluster.connect(node, this);
     }
 
-    void says(String text) {
+    public void says(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
         connection.write(bytes, 0, bytes.length);
     }
 
-    void setReading(boolean on) {
+    public void setReading(boolean on) {
         connection.setReading(on);
     }
 
     /** All text that was received. */
-    String text() {
+    public String text() {
         return received.toString();
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return closed;
     }
 

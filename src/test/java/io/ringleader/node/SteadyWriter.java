@@ -3,7 +3,7 @@ package io.ringleader.node;
 import io.ringleader.lab.sim.TextClient;
 
 /** A client of one node that sets a key of one partition again and again, and measures how long it is not served. */
-final class SteadyWriter {
+public final class SteadyWriter {
     private static final long AFTER_ERROR_MILLIS = 100;
 
     private final OneThreadCluster cluster;
@@ -15,7 +15,7 @@ final class SteadyWriter {
     private long longestWaitMillis;
     private String lastError = "none";
 
-    SteadyWriter(OneThreadCluster cluster, int node, int partition, long pauseMillis) {
+    public SteadyWriter(OneThreadCluster cluster, int node, int partition, long pauseMillis) {
         this.cluster = cluster;
         this.node = node;
         this.partition = partition;
@@ -41,12 +41,12 @@ final class SteadyWriter {
     }
 
     /** Returns the longest time without an answer {@code STORED}, including the time since the last such answer. */
-    long longestWaitMillis() {
+    public long longestWaitMillis() {
         return Math.max(longestWaitMillis, cluster.nowMillis() - storedAtMillis);
     }
 
     /** Forgets the waits so far. */
-    void reset() {
+    public void reset() {
         longestWaitMillis = 0;
         storedAtMillis = cluster.nowMillis();
     }

@@ -1,0 +1,104 @@
+package io.ringleader.node.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.net.peer.ClusterVersion;
+import io.ringleader.node.OneThreadCluster;
+import io.ringleader.node.cluster.Cluster;
+import io.ringleader.raft.Raft;
+import io.ringleader.storage.ClusterFile;
+import io.ringleader.store.command.CommandBatch;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Three stopped nodes have the files of the last release. Each test starts them with this release. */
+class EndOfUpgradeTest {
+    private final OneThreadCluster cluster = OneThreadCluster.running(1);
+
+    @BeforeEach
+    void stopWithOldFiles() throws IOException {
+        cluster.runMillis(1_000);
+        for (int node : cluster.nodes()) {
+            cluster.kill(node);
+            ClusterFile file = ClusterFile.read(cluster.disk(node)).orElseThrow();
+            assertThat(file.version()).as("of a new cluster").isEqualTo(ClusterVersion.NEWEST);
+            Cluster founded = Cluster.decode(file.ring());
+            byte[] withoutSettings = new Cluster(founded.id(), founded.founders(), founded.ring()).encode();
+            new ClusterFile(file.clusterId(), file.partitions(), file.foundingServer(), true, withoutSettings)
+                    .write(cluster.disk(node));
+        }
+    }
+
+    private List<Integer> versionsOnDisk() throws IOException {
+        cluster.runMillis(5_000);
+        List<Integer> versions = new ArrayList<>();
+        for (int node : cluster.nodes()) {
+            versions.add(ClusterFile.read(cluster.disk(node)).orElseThrow().version());
+        }
+        return versions;
+    }
+
+    @Test
+    void theWayBackIsOpenUntilTheLastNodeIsUpgraded() throws IOException {
+        cluster.start(1);
+        cluster.start(2);
+        assertThat(versionsOnDisk()).containsOnly(0);
+        cluster.start(3);
+        assertThat(versionsOnDisk()).containsOnly(ClusterVersion.NEWEST);
+    }
+
+    @Test
+    void anUpgradeEndsWhenTheRingHasChangedMeanwhile() throws IOException {
+        cluster.start(1);
+        cluster.start(2);
+        assertThat(versionsOnDisk()).containsOnly(0);
+        cluster.apply(1, 1, 2);
+        cluster.runMillis(10_000);
+        assertThat(versionsOnDisk()).startsWith(ClusterVersion.NEWEST, ClusterVersion.NEWEST);
+    }
+
+    @Test
+    void theClusterGetsSettingsWhenTheUpgradeIsComplete() {
+        cluster.start(1);
+        cluster.start(2);
+        cluster.runMillis(5_000);
+        assertThat(cluster.node(1).settings().version()).isZero();
+        cluster.start(3);
+        cluster.runMillis(5_000);
+        assertThat(cluster.node(3).settings().version()).isEqualTo(1);
+    }
+
+    /** A planned flush may fall due at such an entry. */
+    @Test
+    void anEntryWithoutCommandsGetsTheNewestRulesOnlyAfterTheUpgrade() {
+        cluster.start(1);
+        cluster.start(2);
+        requireTimeStampWithRules((byte) 0);
+        cluster.start(3);
+        requireTimeStampWithRules(CommandBatch.RULES);
+    }
+
+    private void requireTimeStampWithRules(byte rules) {
+        cluster.runMillis(15_000);
+        cluster.client(1).ask(TextClient.set(cluster.keyOf(0, 0), 1, "expires"));
+        cluster.runMillis(3_000);
+        Raft raft = cluster.rafts(1).get(0);
+        byte[] last = raft.entry(raft.lastIndex()).payload();
+        byte[] expected = CommandBatch.tick(CommandBatch.timeMillis(last, 0));
+        CommandBatch.rules(expected, rules);
+        assertThat(last).isEqualTo(expected);
+    }
+
+    /** Such a replica does not know its voters, and the voters may be old nodes that are leaving the ring. */
+    @Test
+    void anUpgradeIsNotCompleteWhileAReplicaDoesNotVote() throws IOException {
+        cluster.wipe(2);
+        cluster.wipe(3);
+        cluster.start();
+        assertThat(versionsOnDisk()).containsOnly(0);
+    }
+}
