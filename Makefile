@@ -254,6 +254,9 @@ bench-resident: build ## Measure the resident memory of a full cache beside memc
 bench-restart: build ## Measure what snapshots of a GiB cost, and how long a restart with it takes (ARGS="--bytes 100000000")
 	@$(MEASURE).RestartBench $(ARGS)
 
+bench-repartition: build ## Measure the outage of a repartition of a GB, beside a restore (ARGS=1000000 items)
+	@src/lab/bin/repartition-pause.sh $(or $(ARGS),1000000)
+
 MICRO ?= .*
 MICRO_ARGS ?= -wi 3 -w 2 -i 5 -r 2 -f 2
 bench-micro: ## Measure single parts with JMH: time and bytes allocated per operation (MICRO=regex)

@@ -17,6 +17,8 @@ public final class Setting<T> {
     public enum Scope {
         /** Chosen when the cluster is created. */
         FIXED,
+        /** A part of the {@link RingRecord} that only a repartition changes. */
+        REPARTITION,
         /** A part of the {@link RingRecord}. */
         RING,
         /** A part of the {@link ClusterSettings}. */

@@ -43,7 +43,7 @@ public record RingPlan(Ring before, Ring after, List<Move> moves) {
     public static RingPlan of(Ring before, Ring after) {
         if (before.partitions() != after.partitions()) {
             throw new IllegalArgumentException("The cluster has " + before.partitions() + " partitions and cannot have "
-                    + after.partitions() + ": their number is fixed when a cluster is created.");
+                    + after.partitions() + ": only a repartition changes their number.");
         }
         List<Move> moves = new ArrayList<>();
         for (int partition = 0; partition < before.partitions(); partition++) {

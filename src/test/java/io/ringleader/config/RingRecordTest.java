@@ -91,8 +91,8 @@ class RingRecordTest {
         }
         assertRefused(Arrays.copyOf(bytes, bytes.length + 2), "There are 2 bytes behind its end.");
         assertRefused(
-                changed(bytes, 0, 9),
-                "It has format 9, which this release does not know. Use the release that the nodes of the cluster run.");
+                changed(bytes, 0, 10),
+                "It has format 10, which this release does not know. Use the release that the nodes of the cluster run.");
         assertRefused(changed(bytes, 10, 0), "cluster.partitions is 0 but must be 1 to 4096.");
         assertRefused(changed(bytes, 11, 4), "4 replicas need as many nodes, but there are 3.");
         assertRefused(changed(bytes, 25, 3), "Node 3 is there twice.");

@@ -7,7 +7,6 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.RingRecord;
 import io.ringleader.gateway.Servers;
-import io.ringleader.net.peer.ClusterVersion;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.raft.Configuration;
@@ -69,9 +68,9 @@ public final class NextCluster {
         try {
             return new NextFiles(disk)
                     .clusterAtStart()
-                    .filter(file -> file.clusterId() != 0 && file.version() <= ClusterVersion.NEWEST)
+                    .filter(file -> file.clusterId() != 0)
                     .map(file -> Cluster.decode(file.ring()).ring());
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }
