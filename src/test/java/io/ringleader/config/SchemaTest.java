@@ -15,8 +15,9 @@ class SchemaTest {
     @Test
     void theManualHasEachSettingWithItsScopeAndItsDefault() throws IOException {
         List<String> rows = Files.readAllLines(Path.of("docs/configuration.md")).stream()
-                .filter(line -> line.matches(
-                        "\\| `(cluster|cache|ring|timeouts|limits)\\.\\w+` \\| (fixed|ring|cluster|node) .*"))
+                .filter(
+                        line -> line.matches(
+                                "\\| `(cluster|cache|ring|timeouts|limits)\\.\\w+` \\| (fixed|repartition|ring|cluster|node) .*"))
                 .toList();
         assertThat(rows).hasSameSizeAs(Schema.ALL);
         for (Setting<?> setting : Schema.ALL) {

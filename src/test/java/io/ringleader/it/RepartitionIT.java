@@ -28,13 +28,13 @@ class RepartitionIT {
     private final AtomicInteger transfers = new AtomicInteger();
     private volatile ProcessProxy proxy;
 
-    /** The first repartition is calm. The second has a proxy of the last release, and all processes die during its switch. */
+    /** A proxy of the last release serves after the first repartition. All nodes die during the second repartition. */
     @Test
     @Timeout(400)
     void transfersAndALockSurviveTwoRepartitions() throws Exception {
         Path oldJar = EarlierRelease.last().jar();
         ProcessCluster cluster = ProcessCluster.started(processes, Map.of("cluster.allow_proxies", true));
-        startProxy(cluster, Processes.JAR);
+        startProxy(cluster);
         String token;
         try (SocketClient client = proxy.connect()) {
             for (String account : ACCOUNTS) {
@@ -49,7 +49,12 @@ class RepartitionIT {
             assertThat(processes.run(repartition(cluster, 16)).with(0))
                     .contains("partitions = 16", "first_partitions = 8");
             proxy.awaitLog("the cluster was repartitioned");
-            startProxy(cluster, oldJar);
+            startProxy(cluster);
+            ProcessProxy old = new ProcessProxy(processes, oldJar, cluster.clientAddresses());
+            old.awaitReady();
+            try (SocketClient client = old.connect()) {
+                assertThat(client.get("lock")).contains("me");
+            }
             awaitTransfers();
 
             Process command = processes.start(repartition(cluster, 48), cluster.directory.resolve("command.log"));
@@ -67,7 +72,7 @@ class RepartitionIT {
             }
             assertThat(processes.run(repartition(cluster, 48)).with(0))
                     .contains("The cluster serves with 48 partitions");
-            startProxy(cluster, Processes.JAR);
+            startProxy(cluster);
             awaitTransfers();
             workers.join();
         }
@@ -122,8 +127,8 @@ class RepartitionIT {
         return Processes.java(128, "repartition", "--config", cluster.config(), "--partitions=" + partitions, "--yes");
     }
 
-    private void startProxy(ProcessCluster cluster, Path jar) throws IOException {
-        ProcessProxy started = new ProcessProxy(processes, jar, cluster.clientAddresses());
+    private void startProxy(ProcessCluster cluster) throws IOException {
+        ProcessProxy started = new ProcessProxy(processes, cluster.clientAddresses());
         started.awaitReady();
         proxy = started;
     }
