@@ -14,7 +14,8 @@ import java.util.Arrays;
  * too short for any login closes the connection.
  *
  * <p>If logins are optional, the first command other than {@code stats} and {@code version} decides. It is
- * a login if it is a {@code set} whose value begins with the name of a user and a space. Otherwise the client is served
+ * a login if it is a {@code set} whose value begins with the name of a user and a space. With {@code noreply}, the password
+ * must be right, too, because the client would not learn that its value was dropped. Otherwise the client is served
  * without a login.
  *
  * <p>Each connection has its own object, which only the loop of the connection uses.
@@ -28,6 +29,7 @@ final class TextLogin implements Protocol {
     private static final byte[] BAD_TOKEN = line("CLIENT_ERROR bad authentication token format");
 
     private static final byte[] SET = "set".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] NOREPLY = "noreply".getBytes(StandardCharsets.US_ASCII);
     private static final int LINE_BYTES_MAX = 2048;
     /** memcached closes the connection if a line is shorter than this, because such a line cannot begin a login. */
     private static final int LINE_BYTES_MIN = 6;
@@ -41,6 +43,8 @@ final class TextLogin implements Protocol {
     private boolean accepted;
 
     private boolean closed;
+    /** Whether the last line was a {@code set} with {@code noreply}. */
+    private boolean noreply;
 
     TextLogin(Credentials credentials, Protocol commands) {
         this.credentials = credentials;
@@ -69,7 +73,7 @@ final class TextLogin implements Protocol {
             if (!hopeless && in.remaining() < neededBytes) {
                 return neededBytes;
             }
-            if (!credentials.areRequired() && !(login && namesUser(array, newline + 1, tokenBytes))) {
+            if (!credentials.areRequired() && !(login && isMeantAsLogin(array, newline + 1, tokenBytes))) {
                 accepted = hopeless || !mayPrecedeLogin(verbOf(array, start, newline));
                 if (!accepted && !passOn(in, lineBytes, handler)) {
                     return 0;
@@ -112,9 +116,15 @@ final class TextLogin implements Protocol {
         return verb == Verb.STATS || verb == Verb.VERSION;
     }
 
-    private boolean namesUser(byte[] array, int from, int length) {
+    private boolean isMeantAsLogin(byte[] array, int from, int length) {
         int space = indexOf((byte) ' ', array, from, from + length);
-        return space < from + length && credentials.knows(Arrays.copyOfRange(array, from, space));
+        if (space == from + length) {
+            return false;
+        }
+        byte[] name = Arrays.copyOfRange(array, from, space);
+        return noreply
+                ? credentials.accept(name, Arrays.copyOfRange(array, space + 1, from + length))
+                : credentials.knows(name);
     }
 
     /** Lets {@link #commands} read only the next line. Returns whether the handler has accepted it. */
@@ -139,6 +149,7 @@ final class TextLogin implements Protocol {
                 && Arrays.equals(array, start, start + words.length(0), SET, 0, SET.length)
                 && words.parseUint32(4);
         int announced = set ? (int) Math.min(words.number(), ProtocolLimits.CREDENTIALS_MAX_BYTES + 1) : -1;
+        noreply = set && words.lastIs(NOREPLY);
         words.release();
         return announced;
     }

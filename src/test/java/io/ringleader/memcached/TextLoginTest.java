@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the answers before a login. The expected answers were checked against memcached 1.6.45. */
 class TextLoginTest {
@@ -106,5 +108,23 @@ class TextLoginTest {
         willing[0] = true;
         waiting.consume(in, full);
         assertThat(full.calls).containsExactly("version");
+    }
+
+    /** Without an answer, the whole command is left to the protocol that stores it. */
+    @ParameterizedTest
+    @CsvSource({
+        "true,  ' noreply', user is away, ''",
+        "true,  ' noreply', user pw,      accepted: STORED",
+        "true,  '',         user is away, refused: CLIENT_ERROR authentication failure",
+        "true,  '',         user pw,      accepted: STORED",
+        "false, ' noreply', user is away, refused: CLIENT_ERROR authentication failure"
+    })
+    void aTrustedSetWithNoreplyIsALoginOnlyWithTheRightPassword(
+            boolean isLocal, String option, String value, String answer) {
+        ByteBuffer in =
+                StandardCharsets.US_ASCII.encode("set a 0 0 " + value.length() + option + "\r\n" + value + "\r\n");
+        new TextLogin(CREDENTIALS.trustingLocalClients().forClient(isLocal), other).consume(in, handler);
+        assertThat(String.join("", handler.calls)).isEqualTo(answer);
+        assertThat(in.position()).isEqualTo(answer.isEmpty() ? 0 : in.limit());
     }
 }
