@@ -115,14 +115,16 @@ class ProxyIT {
     }
 
     @Test
-    void sighupCorrectsAWrongLogin() throws IOException {
+    void aChangedFileCorrectsAWrongLogin() throws IOException {
         Path ofNode = Files.writeString(processes.directory().resolve("users"), "ann:apple\n");
         Path ofProxy = Files.writeString(ofNode.resolveSibling("copy"), "ann:pear\n");
         ProcessProxy proxy = new ProcessProxy(processes, List.of(singleNode("-Y" + ofNode)), "--auth-file=" + ofProxy);
         proxy.awaitReadyz("503", "the login is wrong");
         Files.writeString(ofProxy, "ann:apple\n");
-        Children.signal(proxy.process.toHandle(), "HUP");
         proxy.awaitReady();
+        Files.writeString(ofProxy, "broken");
+        Children.signal(proxy.process.toHandle(), "HUP");
+        proxy.awaitLog("Received SIGHUP, but the users stay as they were.");
         try (SocketClient client = proxy.connect()) {
             assertThat(client.command("mg some-key")).isEqualTo("CLIENT_ERROR unauthenticated");
             assertThat(client.set("login", "ann pear")).isEqualTo("CLIENT_ERROR authentication failure");
@@ -149,6 +151,10 @@ class ProxyIT {
         try (SocketClient client = new SocketClient(port)) {
             assertThat(client.set("login", "ann apple")).isEqualTo("STORED");
             assertThat(client.get("login")).as("the password as an item").isEmpty();
+        }
+        try (SocketClient client = new SocketClient(port)) {
+            client.send("set note 0 0 11 noreply\r\nann is away\r\n");
+            assertThat(client.get("note")).contains("ann is away");
         }
         try (SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             client.write(US_ASCII.encode("mg k v\r\nquit\r\n"));
@@ -226,7 +232,7 @@ class ProxyIT {
     private record Example(String file, int port, int http) {
         List<String> words(String key) throws IOException {
             return list(file, key).stream()
-                    .map(word -> word.replace("0.0.0.0", "127.0.0.1"))
+                    .map(word -> word.replace("0.0.0.0", "127.0.0.1").replace("[::]", "127.0.0.1"))
                     .map(word -> word.endsWith(":11211")
                             ? word.replace("11211", "" + port)
                             : word.replace("15211", "" + http))

@@ -1,7 +1,5 @@
 package io.ringleader.cli.serve;
 
-import io.ringleader.config.ConfigException;
-import io.ringleader.config.ConfigFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -25,15 +23,17 @@ final class Lifetime {
         void run() throws InterruptedException;
     }
 
-    private record Server(Consumer<Map<String, String>> setUsers, Stop stop) {}
+    private record Server(Optional<UsersFile> users, Stop stop) {}
 
     private final String kind;
+    private final Optional<Path> authFile;
     private final CompletableFuture<Server> server = new CompletableFuture<>();
     /** The signal that ends the process; null if there was none. */
     private final AtomicReference<String> endedBy = new AtomicReference<>();
 
-    private Lifetime(String kind) {
+    private Lifetime(String kind, Optional<Path> authFile) {
         this.kind = kind;
+        this.authFile = authFile;
     }
 
     /**
@@ -44,19 +44,24 @@ final class Lifetime {
      */
     static Lifetime begin(String kind, Optional<Path> authFile) {
         LogOutput.install();
-        Lifetime lifetime = new Lifetime(kind);
+        Lifetime lifetime = new Lifetime(kind, authFile);
         Map.of("INT", 2, "USR1", 10, "TERM", 15)
                 .forEach((name, number) -> Signals.on(name, () -> {
                     lifetime.endedBy.compareAndSet(null, "SIG" + name);
                     System.exit(EXIT_BY_SIGNAL + number);
                 }));
-        Signals.on("HUP", () -> lifetime.server.thenAccept(running -> lifetime.readUsers(running, authFile)));
+        Signals.on("HUP", () -> lifetime.server.thenAccept(lifetime::readUsers));
         Runtime.getRuntime().addShutdownHook(new Thread(lifetime::stop, "shutdown"));
         return lifetime;
     }
 
     void onServing(Consumer<Map<String, String>> setUsers, Stop stop) {
-        server.complete(new Server(setUsers, stop));
+        server.complete(new Server(authFile.map(path -> new UsersFile(path, setUsers)), stop));
+    }
+
+    /** From now on, a changed file of users needs no signal. Call this after {@link #onServing}. */
+    void followUsers(Map<String, String> inUse) {
+        server.join().users.ifPresent(file -> file.follow(inUse));
     }
 
     /** Blocks until the process ends. With {@code exitsWithParent}, the end of standard input ends the process. */
@@ -73,18 +78,11 @@ final class Lifetime {
         Runtime.getRuntime().halt(exitCode);
     }
 
-    /** Reads the {@code auth_file} again. If the file has a mistake, the users stay as they were. */
-    private void readUsers(Server running, Optional<Path> authFile) {
-        if (authFile.isEmpty()) {
+    private void readUsers(Server running) {
+        if (running.users.isPresent()) {
+            running.users.get().onHangUp();
+        } else {
             log.info("Received SIGHUP. It makes a {} read its auth_file again, and this {} has none.", kind, kind);
-            return;
-        }
-        try {
-            Map<String, String> passwords = ConfigFile.loadUsers(authFile.get(), log::warn);
-            running.setUsers.accept(passwords);
-            log.info("Received SIGHUP. The {} users of {} may log in now.", passwords.size(), authFile.get());
-        } catch (ConfigException e) {
-            log.error("Received SIGHUP, but the users stay as they were. {}", e.getMessage());
         }
     }
 

@@ -78,7 +78,7 @@ public final class ProxyCommand extends Subcommand {
             paramLabel = "FILE",
             description =
                     "Clients must log in. Each line of the file has user:password. The proxy logs in at the nodes as"
-                            + " one of these users. SIGHUP reads the file again.")
+                            + " one of these users. It notices changes of the file within 2 s, or on SIGHUP.")
     private Optional<Path> authFile = Optional.empty();
 
     @Option(
@@ -119,6 +119,7 @@ public final class ProxyCommand extends Subcommand {
             throw new CommandFailedException("The proxy cannot start. "
                     + Reason.of(e).replace("set client_listen or peer_listen", "choose another --listen"));
         }
+        lifetime.followUsers(passwords);
         lifetime.awaitEnd(exitWithParent);
         return ExitCode.OK;
     }
