@@ -11,6 +11,11 @@ settings:
   ring:
     load_factor: 1.0
 
+# The objects and disks are named RELEASE, or RELEASE-ringleader in a dependency. Another name means another, empty cluster.
+nameOverride: "" # gives the name RELEASE-nameOverride
+fullnameOverride: "" # the whole name
+# enabled: true # only for the "condition" of a parent chart
+
 image:
   repository: ringleader
   tag: "" # by default, the release of this chart
@@ -20,7 +25,7 @@ imagePullSecrets: [] # such as [{ name: registry }]
 resources: # of each node
   requests: { cpu: 1 }
   limits: { memory: 2Gi } # 2.5 times the size of the node's items
-storage: # fixed at the installation
+storage: # to change it, see "Larger disks" in docs/kubernetes.md
   size: 10Gi # 4 times the size of the node's items
   className: "" # by default, the default class
 

@@ -19,27 +19,27 @@ stringData:
     id = 1
     client = "ringleader-0.ringleader:11211"
     peer = "ringleader-0.ringleader:12211"
-    client_listen = "0.0.0.0:11211"
-    peer_listen = "0.0.0.0:12211"
-    http = "0.0.0.0:13211"
+    client_listen = "[::]:11211"
+    peer_listen = "[::]:12211"
+    http = "[::]:13211"
     data = "/var/lib/ringleader/data"
 
     [[node]]
     id = 2
     client = "ringleader-1.ringleader:11211"
     peer = "ringleader-1.ringleader:12211"
-    client_listen = "0.0.0.0:11211"
-    peer_listen = "0.0.0.0:12211"
-    http = "0.0.0.0:13211"
+    client_listen = "[::]:11211"
+    peer_listen = "[::]:12211"
+    http = "[::]:13211"
     data = "/var/lib/ringleader/data"
 
     [[node]]
     id = 3
     client = "ringleader-2.ringleader:11211"
     peer = "ringleader-2.ringleader:12211"
-    client_listen = "0.0.0.0:11211"
-    peer_listen = "0.0.0.0:12211"
-    http = "0.0.0.0:13211"
+    client_listen = "[::]:11211"
+    peer_listen = "[::]:12211"
+    http = "[::]:13211"
     data = "/var/lib/ringleader/data"
 ---
 # Names for single nodes, also before they are ready: they have to find each other to become so.

@@ -22,7 +22,7 @@ spec:
         - name: proxy
           image: ringleader:1.0.0
           restartPolicy: Always # a sidecar: it starts before the application, and stops after it
-          args: ["proxy", "--cluster", "ringleader", "--servers", "ringleader-0.ringleader,ringleader-1.ringleader,ringleader-2.ringleader", "--http", "0.0.0.0:15211"]
+          args: ["proxy", "--cluster", "ringleader", "--servers", "ringleader-0.ringleader,ringleader-1.ringleader,ringleader-2.ringleader", "--http", "[::]:15211"]
           ports:
             - { name: proxy-http, containerPort: 15211 }
           # The application starts when the proxy serves. With /livez, it would also start while the cluster is down.

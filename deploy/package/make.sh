@@ -16,10 +16,12 @@ mkdir -p "$root/bin" "$root/lib" "$root/share/bash-completion/completions"
 cp bin/ringleader "$root/bin/"
 cp "$jar" "$root/lib/ringleader.jar"
 cp -r LICENSE README.md CHANGELOG.md docs "$root/"
-# Links to the sources become plain text, because the packages contain only the manual.
+# Links to the sources become plain text, because the packages lack most of these files.
 sed -i -z -E 's#\[([^][]*)\]\((\.\./)?(src/|jepsen/|deploy/|CONTRIBUTING)[^)]*\)#\1#g' "$root"/*.md "$root"/docs/*.md
 cp src/main/resources/META-INF/licenses/libraries.txt "$root/LICENSE-libraries"
 cp -r deploy/prometheus deploy/grafana "$root/share/"
+mkdir "$root/deploy"
+cp -r deploy/{helm,kubernetes,Containerfile} "$root/deploy/"
 # java.management and jdk.management: memory and collections; java.naming and java.xml: logback; jdk.httpserver: the HTTP port;
 # jdk.unsupported: queues without locks, and signals; java.net.http and jdk.crypto.ec: the controller reaches Kubernetes over TLS
 jlink --add-modules java.management,jdk.management,java.naming,java.xml,jdk.httpserver,jdk.unsupported,java.net.http,jdk.crypto.ec \
@@ -46,7 +48,7 @@ cp -r "$root/share/man" "$root/share/bash-completion" "$deb/usr/share/"
 gzip -9n "$deb"/usr/share/man/man1/*
 ln -s ../lib/ringleader/bin/ringleader "$deb/usr/bin/ringleader"
 cat deploy/package/copyright "$root/LICENSE-libraries" >"$deb/usr/share/doc/ringleader/copyright"
-cp -r "$root/share/prometheus" "$root/share/grafana" "$root"/*.md "$root/docs" "$deb/usr/share/doc/ringleader/"
+cp -r "$root/share/prometheus" "$root/share/grafana" "$root"/*.md "$root/docs" "$root/deploy" "$deb/usr/share/doc/ringleader/"
 # some builds of Java contain a zlib of their own
 mkdir -p "$deb/usr/share/lintian/overrides"
 echo 'ringleader: embedded-library zlib [usr/lib/ringleader/runtime/lib/*]' >"$deb/usr/share/lintian/overrides/ringleader"

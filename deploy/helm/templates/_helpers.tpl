@@ -1,6 +1,34 @@
+{{/* All names begin with this name, even those of the disks. A dependency leaves the name of the release to its parent. */}}
+{{- define "ringleader.name" -}}
+{{- $name := .Release.Name }}
+{{- if .Values.fullnameOverride }}
+{{- $name = .Values.fullnameOverride }}
+{{- else if .Values.nameOverride }}
+{{- $name = print $name "-" .Values.nameOverride }}
+{{- else if contains "/charts/" .Template.BasePath }}
+{{- if not (include "ringleader.hasNameOfRelease" .) }}{{ $name = print $name "-" (lower .Chart.Name) }}{{ end }}
+{{- end }}
+{{- if not (regexMatch "^[a-z]([a-z0-9-]{0,43}[a-z0-9])?$" $name) }}
+{{- fail (printf "The name %q must begin with a letter, and have at most 45 small letters, digits and inner dashes. Rename the release, or set fullnameOverride." $name) }}
+{{- end }}
+{{- $name }}
+{{- end }}
+
+{{/* In release 0.10.0, a dependency had the name of the release. Such a cluster keeps its name, even if only its disks are left. */}}
+{{- define "ringleader.hasNameOfRelease" -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" .Release.Name) }}
+{{- if eq (or $set $claim | dig "metadata" "labels" "app.kubernetes.io/name" "") "ringleader" }}yes{{ end }}
+{{- end }}
+
+{{/* The heap of a proxy gets nearly 60 % of this memory, and must hold 48 values of the largest size. */}}
+{{- define "ringleader.sidecarMemory" -}}
+{{ max 256 (div (mul 85 (dig "limits" "item_max_bytes" 0 (.Values.settings | default dict) | int64)) 1048576) }}Mi
+{{- end }}
+
 {{/* Each installation has its own name, so that a proxy never serves another installation. A name has up to 64 characters. */}}
 {{- define "ringleader.cluster" -}}
-{{- $name := printf "%s.%s" .Release.Name .Release.Namespace -}}
+{{- $name := printf "%s.%s" (include "ringleader.name" .) .Release.Namespace -}}
 {{- if le (len $name) 64 }}{{ $name }}{{ else }}{{ trunc 55 $name }}-{{ sha256sum $name | trunc 8 }}{{ end -}}
 {{- end }}
 
@@ -26,7 +54,7 @@ cluster.auth_file = "/etc/ringleader-users/users"
 
 {{/* These two take the context and a component. No label has a version, because a changed label replaces the pods. */}}
 {{- define "ringleader.selector" -}}
-{{ dict "app.kubernetes.io/name" "ringleader" "app.kubernetes.io/instance" (first .).Release.Name "app.kubernetes.io/component" (last .) | toJson }}
+{{ dict "app.kubernetes.io/name" "ringleader" "app.kubernetes.io/instance" (include "ringleader.name" (first .)) "app.kubernetes.io/component" (last .) | toJson }}
 {{- end }}
 
 {{- define "ringleader.labels" -}}
@@ -35,7 +63,7 @@ cluster.auth_file = "/etc/ringleader-users/users"
 
 {{/* Takes the context, the end of the name, and a component. */}}
 {{- define "ringleader.metadata" -}}
-name: {{ (first .).Release.Name }}{{ index . 1 }}
+name: {{ include "ringleader.name" (first .) }}{{ index . 1 }}
 namespace: {{ quote (first .).Release.Namespace }}
 labels: {{ include "ringleader.labels" . }}
 {{- end }}
@@ -77,5 +105,5 @@ securityContext:
 
 {{/* A pod with this volume waits until the controller has written the file. */}}
 {{- define "ringleader.file" -}}
-- { name: file, secret: { secretName: {{ .Release.Name }}, items: [{ key: cluster.toml, path: cluster.toml }] } }
+- { name: file, secret: { secretName: {{ include "ringleader.name" . }}, items: [{ key: cluster.toml, path: cluster.toml }] } }
 {{- end }}

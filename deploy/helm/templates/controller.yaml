@@ -12,13 +12,13 @@ spec:
     metadata:
       labels: {{ include "ringleader.labels" (list . "controller") }}
     spec: {{- include "ringleader.pod" . | nindent 6 }}
-      serviceAccountName: {{ .Release.Name }}-controller
+      serviceAccountName: {{ include "ringleader.name" . }}-controller
       containers:
         - name: controller
           {{- include "ringleader.container" . | nindent 10 }}
           args:
             - controller
-            - --release={{ .Release.Name }}
+            - --release={{ include "ringleader.name" . }}
             - --namespace={{ .Release.Namespace }}
             - --checksum={{ include "ringleader.checksum" . }}
             - --nodes={{ .Values.nodes }}

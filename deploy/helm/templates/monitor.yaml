@@ -2,7 +2,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "ringleader.name" . }}
   namespace: {{ quote .Release.Namespace }}
   labels: {{ merge (include "ringleader.labels" (list . "node") | fromJson) .Values.serviceMonitor.labels | toJson }}
 spec:

@@ -1,6 +1,3 @@
-{{- if not (regexMatch "^[a-z][a-z0-9-]{0,44}$" .Release.Name) }}
-{{- fail "The name of the release must begin with a letter, and have at most 45 letters, digits and dashes." }}
-{{- end }}
 {{- $selector := include "ringleader.selector" (list . "node") -}}
 # The controller draws the peer secret, and writes the checked file of the nodes into this Secret.
 apiVersion: v1
@@ -20,7 +17,7 @@ kind: StatefulSet
 metadata: {{- include "ringleader.metadata" (list . "" "node") | nindent 2 }}
   annotations: { ringleader/values: {{ include "ringleader.checksum" . | quote }} }
 spec:
-  serviceName: {{ .Release.Name }}
+  serviceName: {{ include "ringleader.name" . }}
   updateStrategy: { type: OnDelete }
   podManagementPolicy: Parallel
   selector: { matchLabels: {{ $selector }} }

@@ -1,7 +1,8 @@
+{{- $set := include "ringleader.name" . }}
 {{- $metadata := include "ringleader.metadata" (list . "-controller" "controller") | nindent 2 }}
-{{- $account := dict "kind" "ServiceAccount" "name" (print .Release.Name "-controller") "namespace" .Release.Namespace }}
+{{- $account := dict "kind" "ServiceAccount" "name" (print $set "-controller") "namespace" .Release.Namespace }}
 {{- $pods := list }}
-{{- range until 64 }}{{ $pods = append $pods (printf "%s-%d" $.Release.Name .) }}{{ end -}}
+{{- range until 64 }}{{ $pods = append $pods (printf "%s-%d" $set .) }}{{ end -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{- $metadata }}
@@ -11,8 +12,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {{- $metadata }}
 rules:
-  - { apiGroups: [apps], resources: [statefulsets], verbs: [get, patch], resourceNames: [{{ .Release.Name }}] }
-  - { apiGroups: [""], resources: [secrets], verbs: [get, patch], resourceNames: [{{ .Release.Name }}] }
+  - { apiGroups: [apps], resources: [statefulsets], verbs: [get, patch], resourceNames: [{{ $set }}] }
+  - { apiGroups: [""], resources: [secrets], verbs: [get, patch], resourceNames: [{{ $set }}] }
   - { apiGroups: [""], resources: [pods], verbs: [get, delete], resourceNames: {{ toJson $pods }} }
   - { apiGroups: [""], resources: [pods/eviction], verbs: [create], resourceNames: {{ toJson $pods }} }
 ---
@@ -27,7 +28,7 @@ subjects: [{{ toJson $account }}]
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: {{ $name }}, labels: {{ include "ringleader.labels" (list . "controller") }} }
-rules: [{ apiGroups: [""], resources: [nodes], verbs: [get] }]
+rules: [{ apiGroups: [""], resources: [nodes], verbs: [get, list] }]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

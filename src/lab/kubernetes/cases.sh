@@ -6,10 +6,12 @@
 # With TRUST=1, the application has no password, and its sidecar logs in for it.
 # shellcheck disable=SC2317,SC2329 # the cases are called by their names
 set -u
-chart=$PWD/deploy/helm here=$PWD/src/lab/kubernetes
+here=$PWD/src/lab/kubernetes helm3=$PWD/target/kubernetes/helm3/bin
 nodes=app.kubernetes.io/component=node,app.kubernetes.io/instance=cache
 file=/etc/ringleader/cluster.toml
 cd "${RIG:?Start this script through run.sh.}" || exit
+ln -sf images/ringleader-this/{deploy,docs} . # the chart and the manual of the package
+chart=$RIG/deploy/helm
 
 within() { # SECONDS COMMAND...
     local end=$((SECONDS + $1))
@@ -49,30 +51,56 @@ has_counted() { [[ $(counted "$1" | tail -n "$2" | grep -c ' ok ') == "$2" ]]; }
 no_error() { within 400 has_counted "$EPOCHSECONDS" 20 && ! counted "$began" | grep -v ' ok '; }
 is_refused() { deliver "$1" && within 400 logged "Refused: .*$2"; }
 job() { kubectl wait job "$1" --for condition=complete --timeout 400s; }
+kill_process() { kill -KILL "$(sed -zn 3p "exec/$1" | tr -d '\0')"; } # NAMESPACE.POD
+printed() { # TEXT [NAMESPACE]: runs the first block of commands in the manual that has this text
+    local block
+    block=$(awk -v RS= -v text="$1" '/^    / && index($0, text) { print; exit }' docs/kubernetes.md)
+    [[ -n $block ]]
+    eval "${block// db/ ${2:-db}}"
+}
+users() { # the user "shop" is only for the application, so the nodes do not know it
+    kubectl -n db create secret generic users --from-literal "users=$1" --dry-run=client -o json | kubectl apply -f -
+    kubectl -n web create secret generic users --from-literal "users=$1"$'\nshop:plum' --dry-run=client -o json | kubectl apply -f -
+}
+notes() { helm install cache "$chart" --namespace db --set "$(paste -sd, values)" --dry-run=client; }
+application() { # NAMESPACE NAME, and the notes of Helm on standard input. Returns when the application counts
+    local sidecar login=''
+    sidecar=$(sed '1,/^Add this/d')
+    [[ $1 != web || -n ${TRUST:-} ]] || login='shop plum'
+    kubectl -n "$1" apply -f - <<END
+apiVersion: v1
+kind: Pod
+metadata: { name: $2, labels: { app: $2 } }
+spec:
+      securityContext: { runAsNonRoot: true, seccompProfile: { type: RuntimeDefault } }
+      containers:
+        - name: $2
+          image: shop
+          env: [{ name: LOGIN, value: "$login" }]
+          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+$sidecar
+END
+    within 200 grep -qs ' ok ' "$LOGS/$1.$2"
+}
+end_of_outage() { # excuses the errors so far, but no wrong count
+    within 400 has_counted "$EPOCHSECONDS" 64
+    began=$EPOCHSECONDS
+    ! grep ' wrong ' "$LOGS/web.shop"
+}
+# shellcheck source=src/lab/kubernetes/installations.sh
+source "$here/installations.sh"
 
 case_install() {
     kubectl create namespace db
     kubectl create namespace web
     kubectl label namespace db web pod-security.kubernetes.io/enforce=restricted
-    for space in db web; do kubectl -n $space create secret generic users --from-literal users=ann:apple; done
-    login='ann apple'
-    if [[ -n ${TRUST:-} ]]; then login='' && echo sidecar.trustLocalClients=true >>values; fi
+    printed 'create secret'
+    users ann:apple
+    [[ -z ${TRUST:-} ]] || echo sidecar.trustLocalClients=true >>values
     change image.tag=this,usersSecret=users,backup.claim=backups,networkPolicy.enabled=true
     has 3
-    helm install cache "$chart" --namespace db --set "$(paste -sd, values)" --dry-run=client >notes
-    kubectl -n web apply -f - <<END
-apiVersion: v1
-kind: Pod
-metadata: { name: shop, labels: { app: shop } }
-spec:
-      securityContext: { runAsNonRoot: true, seccompProfile: { type: RuntimeDefault } }
-      containers:
-        - name: shop
-          image: shop
-          env: [{ name: LOGIN, value: "$login" }]
-          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
-$(sed '1,/^Add this/d' notes)
-END
+    [[ $(logged Done) != *majority* ]]
+    notes | application web shop
 }
 case_every_value() { # the API server does not know the ServiceMonitor
     helm template all "$chart" --namespace db --values "$here/every-value.yaml" --set serviceMonitor.enabled=false |
@@ -123,6 +151,41 @@ case_broken_rollout() { # no machine has room for the new pods
     logged 'cache-2, which has not started' || [[ -n ${KILL:-} ]]
     in_step
 }
+case_restart_in_stuck_rollout() { # the cluster has no majority until the process is back
+    deliver resources.requests.cpu=100
+    within 400 logged 'cache-2: it does not run'
+    before=$(of_pods metadata.uid)
+    for restarts in 1 2; do # the second restart comes after a pause, so the controller cannot miss it
+        kill_process db.cache-1
+        kubectl wait pod cache-1 --for "jsonpath={.status.containerStatuses[0].restartCount}=$restarts" --timeout 100s
+        kubectl wait pod cache-1 --for condition=ready --timeout 200s
+    done
+    end_of_outage
+    [[ $(of_pods metadata.uid) == "$before" ]]
+    settle
+}
+case_larger_disks() {
+    before=$(identity)
+    printed 'patch pvc'
+    printed cascade=orphan
+    change storage.size=40Gi
+    [[ $(identity) == "$before" ]]
+    [[ $(kubectl get statefulset/cache pvc/data-cache-{0,1,2} -o 'jsonpath={..requests.storage}') == '40Gi 40Gi 40Gi 40Gi' ]]
+}
+case_new_user() {
+    users $'ann:apple\nbob:berry'
+    change podAnnotations.users=second
+    users bob:berry
+    change podAnnotations.users=third
+    [[ $(kubectl -n web get pod shop -o 'jsonpath={..restartCount}') == '0 0' ]]
+}
+case_large_values() {
+    notes | grep 'limits: { memory: 256Mi }'
+    change settings.limits.item_max_bytes=4194304
+    logged 'item_max_bytes rises' || [[ -n ${KILL:-} ]]
+    notes | application web second
+    crash -n web second
+}
 case_change_while_down() { # more memory and the next release
     machine=$(machines cache-0)
     kubectl cordon "$machine"
@@ -144,25 +207,22 @@ case_old_image() {
     [[ $(identity) == "$before" ]]
 }
 case_lost_disk() {
-    kubectl delete pvc data-cache-1 --wait=false
-    crash cache-1
+    printed 'delete pvc data-cache-1'
     within 400 in_step
 }
 case_backup() {
     kubectl apply -f - <<<'{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "backups"},
         "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}'
-    kubectl create job now --from cronjob/cache-backup
+    printed 'create job now'
     job now
 }
 case_restore() { # into a second release, which has only one machine, and no right to read zones
-    machine=$(machines -l job-name=now) backup=$(basename disks/*/cache.db.*.backup)
+    machine=$(machines -l job-name=now) backup=$(echo disks/*/cache.db.*.backup)
     helm install second "$chart" --wait --timeout 900s \
         --set "image.tag=next,backup.claim=backups,controller.readZones=false,nodeSelector.kubernetes\.io/hostname=$machine"
     logged "$machine.*One machine holds a majority"
-    kubectl create job restore --from cronjob/second-backup --dry-run=client -o json |
-        kubectl patch --local -f - -o json -p '{"spec": {"backoffLimit": 0, "activeDeadlineSeconds": null,
-            "template": {"spec": {"containers": [{"name": "backup",
-            "args": ["ringleader restore /backups/'"$backup"' --config /etc/ringleader/cluster.toml"]}]}}}}' | kubectl create -f -
+    [[ $backup == *.Mon.backup ]] || ln "$backup" "${backup%/*}/cache.db.Mon.backup"
+    printed 'create job restore'
     job restore
     [[ $(in_pod db.second-0 ringleader keys --prefix shop: --config $file | grep -c 'shop:[0-9]') == 64 ]]
     helm uninstall second
@@ -172,13 +232,12 @@ case_reinstall() { # the application gets errors meanwhile, but its counters sta
     within 400 has_pods 0
     settle
     has 3
-    within 400 has_counted "$EPOCHSECONDS" 64
-    began=$EPOCHSECONDS
-    ! grep ' wrong ' "$LOGS/web.shop"
+    end_of_outage
 }
 
 (($#)) || set -- install every-value same five machine-dies three rollback rollback-down second-thoughts setting refusals \
-    broken-rollout change-while-down old-image lost-disk backup restore reinstall
+    broken-rollout restart-in-stuck-rollout larger-disks new-user two-in-one-zone cancel all-in-one-zone ipv6 ipv6-first dependency \
+    former-release former-dependency change-while-down old-image lost-disk backup restore reinstall large-values
 touch "$LOGS"/{db.controller,web.shop}
 for name; do
     began=$EPOCHSECONDS first_line=$(($(wc -l <"$LOGS/db.controller") + 1))

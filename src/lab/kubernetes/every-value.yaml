@@ -2,7 +2,7 @@
 nodes: 6
 partitions: 64
 settings:
-  cluster: { reads: local, refuse_flush_all: true }
+  cluster: { partition_keys: true, reads: local, refuse_flush_all: true }
   ring: { load_factor: 1.25 }
   limits: { memory_bytes: 1073741824 }
   cache: { prefixes: ["pages:", "<a>$(b)\""] }

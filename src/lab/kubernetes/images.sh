@@ -7,6 +7,10 @@ install -D src/lab/kubernetes/shop.py "$images/shop/bin/shop"
 cp -r target/package/ringleader-*/ "$images/ringleader-this"
 "$images/ringleader-this/runtime/bin/java" -Xshare:dump >/dev/null # with this archive of classes, Java starts faster
 cp -a "$images/ringleader-this" "$images/ringleader-next"
+cp -a "$images/ringleader-this" "$images/ringleader-0.10.0"
+cp target/releases/91191aaa.jar "$images/ringleader-0.10.0/lib/ringleader.jar"
+git archive 91191aaa bin deploy/helm --prefix old/ | tar -x -C "$images"
+cp "$images/old/bin/ringleader" "$images/ringleader-0.10.0/bin/"
 
 next=$images/ringleader-next
 mkdir "$next/src"

@@ -13,7 +13,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.util.Arrays;
 import java.util.List;
 
-/** Makes {@code 0.0.0.0} mean only IPv4, as in other servers. */
+/** Makes {@code 0.0.0.0} mean only IPv4, as in other servers, and {@code ::} all families that the machine has. */
 public final class ListenAddress {
     /** The IPv6 form of 0.0.0.0, {@code ::ffff:0.0.0.0} (RFC 4291, section 2.5.5.2). */
     private static final byte[] ANY_IPV4 = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1, 0, 0, 0, 0};
@@ -26,7 +26,16 @@ public final class ListenAddress {
      * HTTP server cannot be given a socket for IPv4, so this method changes the address instead.
      */
     public static InetSocketAddress exactly(InetSocketAddress address) throws IOException {
-        return address.getAddress() instanceof Inet4Address host && host.isAnyLocalAddress() && hasIpv6()
+        return exactly(address, hasIpv6());
+    }
+
+    static InetSocketAddress exactly(InetSocketAddress address, boolean hasIpv6) throws IOException {
+        if (address.isUnresolved() || !address.getAddress().isAnyLocalAddress()) {
+            return address;
+        } else if (!hasIpv6) {
+            return new InetSocketAddress("0.0.0.0", address.getPort());
+        }
+        return address.getAddress() instanceof Inet4Address
                 ? new InetSocketAddress(Inet6Address.getByAddress(null, ANY_IPV4, 0), address.getPort())
                 : address;
     }

@@ -58,7 +58,7 @@ class DeployedFilesTest {
     @Test
     void prometheusScrapesTheHttpPortOfTheSidecar() throws IOException {
         assertThat(found(SIDECAR, "prometheus.io/port: \"(\\d+)"))
-                .isEqualTo(found(SIDECAR, "\"--http\", \"0.0.0.0:(\\d+)"));
+                .isEqualTo(found(SIDECAR, "\"--http\", \"\\[::]:(\\d+)"));
     }
 
     @Test

@@ -31,6 +31,13 @@ class ListenAddressTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"::, 0.0.0.0", "0.0.0.0, 0.0.0.0", "::1, ::1", "127.0.0.1, 127.0.0.1"})
+    void withoutIpv6OnlyAWildcardFallsBackToIpv4(String asked, String bound) throws IOException {
+        assertThat(ListenAddress.exactly(new InetSocketAddress(asked, 1), false))
+                .isEqualTo(new InetSocketAddress(bound, 1));
+    }
+
     private static boolean isTaken(String host, int port) {
         try {
             new ServerSocket(port, 1, InetAddress.getByName(host)).close();

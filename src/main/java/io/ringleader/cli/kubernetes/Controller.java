@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Observes a release, and takes the step that {@link NextStep} chooses. It remembers only its last line in the log. */
+/** Observes a release, and takes the step that {@link NextStep} chooses. It remembers only what its log needs. */
 final class Controller {
     private static final Logger log = LoggerFactory.getLogger(Controller.class);
     private static final int ANSWER_MILLIS = 3_000;
@@ -30,11 +30,13 @@ final class Controller {
 
     private final Release release;
     private final SecureRandom random;
+    private final OtherZones otherZones;
     private String lastLine = "";
 
     Controller(Release release, SecureRandom random) {
         this.release = release;
         this.random = random;
+        otherZones = new OtherZones(release);
     }
 
     /** Takes one step. Returns whether the cluster has the wanted values. */
@@ -68,11 +70,12 @@ final class Controller {
                 targets.add(new NodeTarget(node, name, new InetSocketAddress(ip, Names.CLIENT_PORT)));
             }
         }
+        boolean hasOtherZones = otherZones.existBeside(pods);
         if (wanted.checked().isPresent()) {
             reports.addAll(ask(targets, wanted.config()));
         }
         requireOneCluster(release.names(), reports);
-        return new Observed(set, file, pods, reports);
+        return new Observed(set, file, pods, reports, hasOtherZones);
     }
 
     /** Disks outlive their release, so a new pod may find the disk of an earlier cluster with the same name. */
@@ -115,6 +118,7 @@ final class Controller {
         } else if (step instanceof Action.WriteFile write) {
             release.writeFile(secret, write.file(), secret.file().isPresent() ? secret.peerSecret() : drawSecret());
             say(Level.INFO, "Wrote the file for nodes " + write.file().ring().nodeIds() + ".");
+            secret.file().flatMap(NodeFile::parse).ifPresent(before -> warnOfLargerValues(before, wanted.config()));
         } else if (step instanceof Action.SetPods pods) {
             release.setPods(set, pods.size(), pods.fileRevision());
             say(
@@ -136,6 +140,14 @@ final class Controller {
             Action.Done done = (Action.Done) step;
             String warning = done.warning().map(text -> " " + text).orElse("");
             say(warning.isEmpty() ? Level.INFO : Level.WARN, "Done: " + describe(done.ring()) + warning);
+        }
+    }
+
+    private void warnOfLargerValues(ClusterConfig before, ClusterConfig after) {
+        if (after.limits().itemMaxBytes() > before.limits().itemMaxBytes()) {
+            say(
+                    Level.WARN,
+                    "item_max_bytes rises. A sidecar with less memory than Helm now prints may not start again.");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ringleader.cli.kubernetes;
 
 import io.ringleader.cli.common.Subcommand;
+import io.ringleader.net.ListenAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ public final class ControllerCommand extends Subcommand {
     private static final long BUSY_PAUSE_MILLIS = 1_000;
     private static final long IDLE_PAUSE_MILLIS = 5_000;
 
-    @Option(names = "--release", required = true, paramLabel = "NAME", description = "The name of the Helm release.")
+    @Option(names = "--release", required = true, paramLabel = "NAME", description = "The name of the StatefulSet.")
     private String release;
 
     @Option(names = "--namespace", required = true, paramLabel = "NAME", description = "The namespace of the release.")
@@ -46,7 +47,7 @@ public final class ControllerCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Names names = new Names(release, namespace);
+        Names names = new Names(release, namespace, ListenAddress.hasIpv6());
         Api api = Api.ofThisPod(System.getenv());
         Controller controller = new Controller(new Release(api, names, readsZones), new SecureRandom());
         String toml = new String(Base64.getDecoder().decode(settings), StandardCharsets.UTF_8);

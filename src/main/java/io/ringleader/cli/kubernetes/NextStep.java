@@ -58,14 +58,13 @@ record NextStep(Wanted wanted, Observed seen) {
     private Action install() {
         return providePods(wanted.nodes(), NodeFile.FIRST_REVISION)
                 .or(() -> ZoneChoice.of(wanted.nodes(), seen)
-                        .map(zones -> new Action.WriteFile(new NodeFile(
-                                wanted.settings(), NodeFile.FIRST_REVISION, wanted.ring(1, zones::zoneOf)))))
+                        .map(zones -> new Action.WriteFile(NodeFile.first(wanted, wanted.ring(1, zones::zoneOf)))))
                 .orElseGet(() -> new Action.Wait("Not all pods have a machine yet."));
     }
 
     private Action maintain(NodeFile file) {
         RingRecord listed = seen.ring().map(this::withAllPods).orElse(file.ring());
-        NodeFile next = file.with(wanted.settings(), listed);
+        NodeFile next = file.with(wanted, listed);
         Action silence = new Action.Wait("No node knows the ring. " + String.join(" ", absences(listed.nodeIds())));
         if (listed.nodes().size() < wanted.config().replicas()) {
             return silence; // no node would start with this file
@@ -115,8 +114,23 @@ record NextStep(Wanted wanted, Observed seen) {
                         || (pod.phase() == Phase.STARTING
                                 && seen.answer(pod.node()).isPresent()))
                 .filter(pod -> !seen.serves(pod.node()))
+                .filter(pod -> !mayServeSoon(pod) || allOthersServe(pod))
                 .findFirst()
                 .map(Action.Delete::new);
+    }
+
+    /**
+     * Such a pod stays while a majority may need it. Suppose a rollout is stuck at its first pod, and the process of a second
+     * pod dies: the process would restart, but a new pod would be stuck, too. A running node may only lack its peers.
+     */
+    private boolean mayServeSoon(Pod pod) {
+        return pod.isRestarting()
+                || (pod.phase() == Phase.STARTING && !seen.reports().stream().allMatch(NodeReport::isUp));
+    }
+
+    private boolean allOthersServe(Pod pod) {
+        return IntStream.rangeClosed(1, seen.set().size())
+                .allMatch(node -> node == pod.node() || (isReady(node) && seen.serves(node)));
     }
 
     private Action change(RingRecord ring) {
@@ -146,7 +160,7 @@ record NextStep(Wanted wanted, Observed seen) {
                 .or(this::applySettings)
                 .orElseGet(() -> zones.get().isSafer(next, ring)
                         ? apply(ring, next)
-                        : new Action.Done(ring, zones.get().warning(ring)));
+                        : new Action.Done(ring, zones.get().warning(ring, seen.hasOtherZones())));
     }
 
     /** A ring with a dead node is not safe either, so such a node may always be removed. */

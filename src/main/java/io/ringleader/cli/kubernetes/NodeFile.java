@@ -16,13 +16,25 @@ import java.util.Optional;
  * @param revision rises with each change of the settings. A checksum would not do. Suppose a container restarts with new
  *     settings, and then the user returns to the old settings: its pod would seem up to date
  * @param ring has a node for each pod, because a node starts only if the file names it
+ * @param hasIpv6 see {@link Names}
  */
-record NodeFile(String settings, long revision, RingRecord ring) {
+record NodeFile(String settings, long revision, RingRecord ring, boolean hasIpv6) {
     static final Path PATH = Path.of("/etc/ringleader/cluster.toml");
     static final long FIRST_REVISION = 1;
 
-    NodeFile with(String newSettings, RingRecord newRing) {
-        return new NodeFile(newSettings, newSettings.equals(settings) ? revision : revision + 1, newRing);
+    static NodeFile first(Wanted wanted, RingRecord ring) {
+        return new NodeFile(
+                wanted.settings(), FIRST_REVISION, ring, wanted.names().hasIpv6());
+    }
+
+    static boolean listensForIpv6(String text) {
+        return text.contains("\npeer_listen = \"[::]");
+    }
+
+    NodeFile with(Wanted wanted, RingRecord newRing) {
+        long newRevision = wanted.settings().equals(settings) ? revision : revision + 1;
+        return new NodeFile(
+                wanted.settings(), newRevision, newRing, wanted.names().hasIpv6());
     }
 
     /** Returns the content; empty if the file has settings that only a later release knows. */
@@ -35,10 +47,11 @@ record NodeFile(String settings, long revision, RingRecord ring) {
     }
 
     String text(String secret) {
-        return text(settings, secret, ring.version(), ring.nodes());
+        return text(settings, secret, ring.version(), ring.nodes(), hasIpv6);
     }
 
-    static String text(String settings, String secret, long ringVersion, List<Member> nodes) {
+    static String text(String settings, String secret, long ringVersion, List<Member> nodes, boolean hasIpv6) {
+        String wildcard = hasIpv6 ? "[::]:" : "0.0.0.0:";
         List<String> lines = new ArrayList<>(List.of(settings.strip()));
         lines.add("cluster.peer_secret = " + ConfigFile.quoted(secret));
         lines.add("ring.version = " + ringVersion);
@@ -48,9 +61,9 @@ record NodeFile(String settings, long revision, RingRecord ring) {
             lines.add("client = \"" + node.client() + "\"");
             lines.add("peer = \"" + node.peer() + "\"");
             node.zone().ifPresent(zone -> lines.add("zone = " + ConfigFile.quoted(zone)));
-            lines.add("client_listen = \"0.0.0.0:" + Names.CLIENT_PORT + "\"");
-            lines.add("peer_listen = \"0.0.0.0:" + Names.PEER_PORT + "\"");
-            lines.add("http = \"0.0.0.0:" + Names.HTTP_PORT + "\"");
+            lines.add("client_listen = \"" + wildcard + Names.CLIENT_PORT + "\"");
+            lines.add("peer_listen = \"" + wildcard + Names.PEER_PORT + "\"");
+            lines.add("http = \"" + wildcard + Names.HTTP_PORT + "\"");
             lines.add("data = \"/var/lib/ringleader/data\"");
         }
         return String.join("\n", lines) + "\n";

@@ -31,6 +31,11 @@ record Objections(Wanted wanted, Observed seen) {
         return UpgradeAdvice.againstDowngrade(seen.reports())
                 .map(advice -> String.join(" ", advice.lines()))
                 .or(this::otherPartitions)
+                .or(() -> seen.ring()
+                        .or(() -> seen.file().map(NodeFile::ring))
+                        .filter(ring ->
+                                ring.hasPartitionKeys() != wanted.config().get(Schema.PARTITION_KEYS))
+                        .map(ring -> "The cluster has partition_keys = " + ring.hasPartitionKeys() + "."))
                 .or(this::otherPartitionKeys)
                 .or(() -> seen.file()
                         .filter(file -> !file.settings().equals(wanted.settings()))

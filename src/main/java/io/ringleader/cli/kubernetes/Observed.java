@@ -11,8 +11,10 @@ import java.util.Optional;
  * @param file empty until the controller has filled the Secret
  * @param pods the pods that exist, in the order of their nodes
  * @param reports one for each pod that the StatefulSet should have
+ * @param hasOtherZones whether all pods are in one zone, although some machines are in another zone
  */
-record Observed(StatefulSet set, Optional<NodeFile> file, List<Pod> pods, List<NodeReport> reports) {
+record Observed(
+        StatefulSet set, Optional<NodeFile> file, List<Pod> pods, List<NodeReport> reports, boolean hasOtherZones) {
     /**
      * @param version the {@code resourceVersion}
      * @param checksum see {@link Wanted}
@@ -34,6 +36,7 @@ record Observed(StatefulSet set, Optional<NodeFile> file, List<Pod> pods, List<N
     /**
      * @param version the {@code resourceVersion}
      * @param revision the name of the template from which the pod was made
+     * @param isRestarting whether a process of this pod has ended, and the next process may well succeed
      * @param ip empty if the pod has no address yet
      * @param machine empty if the pod is not scheduled
      */
@@ -43,6 +46,7 @@ record Observed(StatefulSet set, Optional<NodeFile> file, List<Pod> pods, List<N
             String version,
             String revision,
             Phase phase,
+            boolean isRestarting,
             String ip,
             Optional<Machine> machine,
             long memoryBytes) {}

@@ -7,6 +7,8 @@ import io.ringleader.cli.kubernetes.Observed.StatefulSet;
 import io.ringleader.config.RingRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,9 @@ record Release(Api api, Names names, boolean readsZones) {
     private static final String CHECKSUM = "ringleader/values";
     private static final String FILE_REVISION = "ringleader/file-revision";
     private static final String CONTAINER = "ringleader";
+    private static final String ZONE = "topology.kubernetes.io/zone";
+    /** Kubernetes starts a crashing container about four times in this time. */
+    private static final Duration TIME_TO_RESTART = Duration.ofMinutes(1);
 
     /** The chart creates the Secret without content, so applying the chart again keeps the content. */
     record Secret(String version, Optional<NodeFile> file, String peerSecret) {
@@ -60,7 +65,8 @@ record Release(Api api, Names names, boolean readsZones) {
                 ? Optional.of(new NodeFile(
                         text.apply("settings"),
                         Long.parseLong(text.apply("revision")),
-                        RingRecord.decode(bytes.apply("ring"))))
+                        RingRecord.decode(bytes.apply("ring")),
+                        NodeFile.listensForIpv6(text.apply("cluster.toml"))))
                 : Optional.empty();
         return new Secret(secret.text("metadata", "resourceVersion"), file, text.apply("peer-secret"));
     }
@@ -91,6 +97,7 @@ record Release(Api api, Names names, boolean readsZones) {
                 pod.text("metadata", "resourceVersion"),
                 pod.text("metadata", "labels", "controller-revision-hash"),
                 phase(pod),
+                isRestarting(pod),
                 pod.text("status", "podIP"),
                 machine(pod.text("spec", "nodeName")),
                 memoryBytes(pod)));
@@ -109,6 +116,21 @@ record Release(Api api, Names names, boolean readsZones) {
         return ready.text("status").equals("True") ? Phase.READY : Phase.UNREADY;
     }
 
+    /**
+     * A pod stops counting as restarting when a process has failed that began a minute after the pod was last ready, or was
+     * created. Both times come from the pod's status, so the controller needs neither a clock nor a memory.
+     */
+    static boolean isRestarting(Tree pod) {
+        Tree container = pod.at("status", "containerStatuses").where("name", CONTAINER);
+        Tree ended = container.at(container.has("state", "terminated") ? "state" : "lastState", "terminated");
+        Tree ready = pod.at("status", "conditions").where("type", "Ready");
+        if (!ended.has("startedAt") || !ready.has("lastTransitionTime")) {
+            return ended.has() || container.number("restartCount") > 0; // a rebooted machine may have lost the times
+        }
+        Instant unreadySince = Instant.parse(ready.text("lastTransitionTime"));
+        return Instant.parse(ended.text("startedAt")).isBefore(unreadySince.plus(TIME_TO_RESTART));
+    }
+
     private static long memoryBytes(Tree pod) {
         return pod.at("spec", "containers").where("name", CONTAINER).number("resources", "limits", "memory");
     }
@@ -120,7 +142,14 @@ record Release(Api api, Names names, boolean readsZones) {
             return Optional.of(new Machine(name, ""));
         }
         return api.find("/api/v1/nodes/" + name)
-                .map(found -> new Machine(name, found.text("metadata", "labels", "topology.kubernetes.io/zone")));
+                .map(found -> new Machine(name, found.text("metadata", "labels", ZONE)));
+    }
+
+    boolean hasMachineOutside(String zone) throws IOException, InterruptedException {
+        return !api.get("/api/v1/nodes?limit=1&labelSelector=" + ZONE + "," + ZONE + "!%3D" + zone)
+                .at("items")
+                .elements()
+                .isEmpty();
     }
 
     void delete(Pod pod) throws IOException, InterruptedException {

@@ -21,10 +21,13 @@ record Tree(JsonElement json) {
         return new Tree(found);
     }
 
+    List<JsonElement> elements() {
+        return json.isJsonArray() ? json.getAsJsonArray().asList() : List.of();
+    }
+
     /** Returns the element of this list whose field has this value. */
     Tree where(String field, String value) {
-        List<JsonElement> elements = json.isJsonArray() ? json.getAsJsonArray().asList() : List.of();
-        return elements.stream()
+        return elements().stream()
                 .map(Tree::new)
                 .filter(each -> each.text(field).equals(value))
                 .findFirst()

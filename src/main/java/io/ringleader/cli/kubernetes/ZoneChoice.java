@@ -53,8 +53,13 @@ record ZoneChoice(Map<Integer, Machine> machines) {
     }
 
     private boolean hasZones() {
+        return zoneCount() >= ZONES_MIN;
+    }
+
+    /** Returns 0 if a machine has no zone. */
+    private int zoneCount() {
         Set<String> zones = machines.values().stream().map(Machine::zone).collect(Collectors.toSet());
-        return zones.size() >= ZONES_MIN && !zones.contains("");
+        return zones.contains("") ? 0 : zones.size();
     }
 
     /**
@@ -69,10 +74,15 @@ record ZoneChoice(Map<Integer, Machine> machines) {
         return risk(ring) != Risk.MACHINE;
     }
 
-    Optional<String> warning(RingRecord ring) {
-        return risk(ring) == Risk.MACHINE
-                ? Optional.of("One machine holds a majority of a partition, so the cluster does not survive its"
-                        + " failure. Spread the pods over more machines.")
+    /** @param hasOtherZones see {@link Observed} */
+    Optional<String> warning(RingRecord ring, boolean hasOtherZones) {
+        String danger = " holds a majority of a partition, so the cluster does not survive its failure. ";
+        if (risk(ring) == Risk.MACHINE) {
+            return Optional.of("One machine" + danger + "Spread the pods over more machines.");
+        }
+        return (hasOtherZones || zoneCount() > 1) && hasMajorityIn(ring.ring(), Machine::zone)
+                ? Optional.of(
+                        "One zone" + danger + "Spread the pods over three zones. See \"Zones\" in docs/kubernetes.md.")
                 : Optional.empty();
     }
 

@@ -2,6 +2,7 @@ package io.ringleader.cli.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.Schema;
@@ -21,7 +22,7 @@ class ChartTest {
         Path users = Files.writeString(directory.resolve("users"), "ann:apple");
         String settings = Files.readString(Path.of("src/lab/kubernetes/every-value.toml"))
                 .replace("/etc/ringleader-users/users", users.toString());
-        Wanted wanted = Wanted.check(new Names("cache", "db"), "", 6, settings);
+        Wanted wanted = Wanted.check(new Names("cache", "db", true), "", 6, settings);
         assertThat(wanted.mistakes()).isEmpty();
         assertThat(wanted.config().name()).isEqualTo("cache.db");
         assertThat(wanted.config().get(Schema.CACHE_PREFIXES)).containsExactlyInAnyOrder("pages:", "<a>$(b)\"");
@@ -50,5 +51,22 @@ class ChartTest {
     @CsvSource({"2Gi, 2147483648", "500M, 500000000", "1e9, 1000000000", "1288490188800m, 1288490188", "3k, 3000"})
     void memoryMayHaveAnyUnitOfKubernetes(String quantity, long bytes) {
         assertThat(new Tree(new JsonPrimitive(quantity)).number()).isEqualTo(bytes);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "false | state: {waiting: {}}",
+                "true  | state: {terminated: {startedAt: '2027-01-01T08:00:00Z'}}",
+                "true  | lastState: {terminated: {startedAt: '2027-01-01T12:00:30Z'}}",
+                "false | lastState: {terminated: {startedAt: '2027-01-01T12:01:10Z'}}",
+                "true  | lastState: {terminated: {startedAt: null}}",
+                "true  | restartCount: 1"
+            })
+    void aPodRestartsUntilItsStartsHaveFailedForAMinute(boolean isRestarting, String container) {
+        String pod = "{status: {conditions: [{type: Ready, lastTransitionTime: '2027-01-01T12:00:00Z'}],"
+                + " containerStatuses: [{name: ringleader, " + container + "}]}}";
+        assertThat(Release.isRestarting(new Tree(JsonParser.parseString(pod)))).isEqualTo(isRestarting);
     }
 }

@@ -29,8 +29,7 @@ class NextStepTest {
             world.dead.addAll(world.pods.keySet());
             world.want(3, World.SETTINGS.replace("= 8", "= 16"));
         }),
-        PARTITION_KEYS(
-                "has no partition keys", world -> world.want(3, World.SETTINGS + "cluster.partition_keys = true")),
+        PARTITION_KEYS("partition_keys", world -> world.want(3, World.SETTINGS + "cluster.partition_keys = true")),
         REPLICAS("at least 3", world -> world.want(5, World.SETTINGS + "cluster.replicas = 1")),
         TINY_MEMORY("at least 256 MiB", world -> world.memoryBytes = 100 * World.MIB),
         EMPTY_SECRET("Secret is empty", world -> world.file = Optional.empty()),
@@ -84,7 +83,7 @@ class NextStepTest {
 
     private static void disturb(World world, Random random) {
         int node = 1 + random.nextInt(6);
-        switch (random.nextInt(11)) {
+        switch (random.nextInt(13)) {
             case 0 -> world.dead.add(node);
             case 1 -> world.behind.add(node);
             case 2 -> world.pods.remove(node);
@@ -94,6 +93,7 @@ class NextStepTest {
             }
             case 5 -> world.slow.add(node);
             case 6 -> world.scale(node - 1);
+            case 7, 8 -> world.kill(node);
             default -> world.revive();
         }
     }
@@ -196,6 +196,93 @@ class NextStepTest {
         assertThat(world.writes).hasExactlyElementsOfTypes(Action.Evict.class, Action.Delete.class);
     }
 
+    enum Template {
+        BROKEN(World.BROKEN),
+        CRASHING(World.CRASHING),
+        CUT_OFF(World.CUT_OFF);
+
+        final String image;
+
+        Template(String image) {
+            this.image = image;
+        }
+    }
+
+    @Property(tries = 30)
+    void aBrokenRolloutCostsOnlyOneNodeWhicheverProcessesDie(@ForAll long seed, @ForAll Template template) {
+        Random random = new Random(seed);
+        int nodes = 3 + random.nextInt(3);
+        World world = new World().install(nodes);
+        world.image = template.image;
+        for (int event = 0; event < 60; event++) {
+            switch (random.nextInt(7)) {
+                case 0 -> world.kill(1 + random.nextInt(nodes));
+                case 1 -> world.image = template.image + random.nextInt(2);
+                case 2, 3 -> world.advancePods();
+                default -> world.step();
+            }
+        }
+        world.advancePods();
+        assertThat(world.serving()).hasSizeGreaterThanOrEqualTo(nodes - 1);
+        world.image = "corrected";
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
+    }
+
+    @Property
+    void correctedValuesHealAClusterWhosePodsAreAllBroken(@ForAll Template template) {
+        World world = withAllPodsOf(template.image);
+        world.image = "corrected";
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
+    }
+
+    @Property
+    void correctedValuesHealTwoBrokenPodsIfTheThirdCanNeverStart(
+            @ForAll boolean crashes, @ForAll @IntRange(min = 1, max = 3) int dead) {
+        World world = withAllPodsOf(crashes ? World.CRASHING : World.BROKEN);
+        world.dead.add(dead);
+        world.image = "corrected";
+        world.settle();
+        assertThat(world.serving()).hasSize(2);
+    }
+
+    private static World withAllPodsOf(String image) {
+        World world = new World().install(3);
+        world.image = image;
+        world.pods.clear();
+        world.advancePods();
+        world.advancePods();
+        return world;
+    }
+
+    @Example
+    void podsThatHaveServedButNowCrashAgainAndAgainGetMoreMemory() {
+        World world = new World().install(3);
+        world.dead.addAll(world.pods.keySet());
+        world.memoryBytes *= 2;
+        world.settle();
+        assertThat(world.pods.values()).hasSize(3).allMatch(pod -> pod.memoryBytes() == world.memoryBytes);
+    }
+
+    @Property
+    void aMajorityInOneZoneGetsAWarningIfThereAreMoreZones(
+            @ForAll @IntRange(max = 3) int zones, @ForAll boolean hasMore) {
+        World world = new World();
+        world.scheduler = node -> new Machine("machine-" + node, zones == 0 ? "" : "zone-" + node % zones);
+        world.hasOtherZones = zones == 1 && hasMore;
+        assertThat(world.install(3).step().toString().contains("One zone holds a majority"))
+                .isEqualTo(zones == 2 || world.hasOtherZones);
+    }
+
+    @Example
+    void aFileForIpv4GetsBothFamiliesWithoutARestart() {
+        World world = new World().install(3);
+        world.file = world.file.map(file -> new NodeFile(file.settings(), file.revision(), file.ring(), false));
+        assertThat(NodeFile.listensForIpv6(world.file.orElseThrow().text(""))).isFalse();
+        world.settle();
+        assertThat(NodeFile.listensForIpv6(world.file.orElseThrow().text(""))).isTrue();
+        assertThat(world.writes).hasExactlyElementsOfTypes(Action.WriteFile.class);
+    }
+
     @Example
     void aDeadNodeCanBeRemoved() {
         World world = new World().install(4);
@@ -248,7 +335,7 @@ class NextStepTest {
 
     @Example
     void theClaimsOfDifferentClustersAreNamed() {
-        Names names = new Names("cache", "db");
+        Names names = new Names("cache", "db", true);
         Controller.requireOneCluster(names, List.of(report(1, "7"), report(2, "7"), report(3, "0")));
         assertThatThrownBy(() -> Controller.requireOneCluster(names, List.of(report(1, "7"), report(4, "8"))))
                 .hasMessageContaining("data-cache-0], [cache-3 with the claim data-cache-3]");

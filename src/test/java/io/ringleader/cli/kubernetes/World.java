@@ -31,8 +31,15 @@ final class World {
     static final String SETTINGS = "cluster.name = \"c\"\nring.virtual_nodes = 4\ncluster.partitions = 8\n";
     /** No pod starts with this image. */
     static final String BROKEN = "broken";
+    /** With this image, each process ends at once. */
+    static final String CRASHING = BROKEN + " at its start";
+    /** With this image, nodes run and answer the controller, but do not reach each other. */
+    static final String CUT_OFF = "cut off";
 
-    private static final Names NAMES = new Names("cache", "db");
+    /** After this many failed starts, the status of a pod shows that it does not restart. */
+    private static final int TRIES = 4;
+
+    private static final Names NAMES = new Names("cache", "db", true);
 
     final Map<Integer, Pod> pods = new TreeMap<>();
     final Set<Integer> dead = new HashSet<>();
@@ -40,6 +47,9 @@ final class World {
     final Set<Integer> behind = new HashSet<>();
     /** These nodes serve, but do not answer the controller in time. */
     final Set<Integer> slow = new HashSet<>();
+
+    /** For each uid of a pod whose process has ever ended: how many starts have failed since it was last ready. */
+    private final Map<String, Integer> failedStarts = new HashMap<>();
 
     final List<Action> writes = new ArrayList<>();
     IntFunction<Machine> scheduler = node -> new Machine("machine-" + node % 3, "zone-" + node % 3);
@@ -49,6 +59,7 @@ final class World {
     long partitionBytes = MIB;
     long memoryBytes = 2_048 * MIB;
     String image = "first";
+    boolean hasOtherZones;
     Wanted wanted;
     /** Null until the cluster is founded. */
     RingRecord ring;
@@ -95,6 +106,10 @@ final class World {
         if (step instanceof Action.Evict) {
             assertThat(ring.nodeIds()).as("in step").allMatch(node -> serves(node) && !behind.contains(node));
             assertThat(isPlaced()).as("no replica moves").isTrue();
+        } else if (step instanceof Action.Delete delete && couldRestart(delete.pod())) {
+            assertThat(hasMajoritiesWithout(delete.pod().node()))
+                    .as("no majority needs " + delete.pod())
+                    .isTrue();
         } else if (step instanceof Action.WriteFile write && placed != null) {
             assertThat(placed.nodes())
                     .as("each node with data stays in the file")
@@ -102,6 +117,39 @@ final class World {
         }
         take(step, seen);
         return step;
+    }
+
+    /** A pod that has just been in a crash loop does not count, because nobody can know that its next start would succeed. */
+    private boolean couldRestart(Pod pod) {
+        return placed != null
+                && failedStarts.getOrDefault(pod.uid(), TRIES) < TRIES
+                && !dead.contains(pod.node())
+                && !pod.revision().startsWith(BROKEN)
+                && !isCutOff(pod.node());
+    }
+
+    private boolean hasMajoritiesWithout(int node) {
+        return IntStream.range(0, placed.partitions())
+                .mapToObj(placed::replicas)
+                .filter(replicas -> replicas.contains(node))
+                .allMatch(replicas -> 2
+                                * replicas.stream()
+                                        .filter(other -> other != node && serves(other))
+                                        .count()
+                        > replicas.size());
+    }
+
+    /** Ends the process of a node once. */
+    void kill(int node) {
+        if (pods.containsKey(node)
+                && Set.of(Phase.STARTING, Phase.READY).contains(pods.get(node).phase())) {
+            failedStarts.putIfAbsent(pods.get(node).uid(), 0);
+            enter(node, Phase.WAITING);
+        }
+    }
+
+    List<Integer> serving() {
+        return pods.keySet().stream().filter(this::serves).toList();
     }
 
     /** Ignores a step whose object has changed since the observation, as Kubernetes and the nodes do. */
@@ -141,12 +189,18 @@ final class World {
             Pod pod = pods.get(node);
             if (pod == null) {
                 Optional<Machine> machine = Optional.of(scheduler.apply(node));
-                pods.put(node, new Pod(node, "uid" + uids++, "", revision(), Phase.WAITING, "", machine, memoryBytes));
-            } else if (dead.contains(node) || pod.revision().startsWith(BROKEN) || file.isEmpty()) {
+                pods.put(
+                        node,
+                        new Pod(node, "uid" + uids++, "", revision(), Phase.WAITING, false, "", machine, memoryBytes));
+            } else if (dead.contains(node) || pod.revision().startsWith(CRASHING)) {
+                failedStarts.merge(pod.uid(), 1, Integer::sum);
+                enter(node, Phase.WAITING);
+            } else if (pod.revision().startsWith(BROKEN) || file.isEmpty()) {
                 enter(node, Phase.WAITING);
             } else if (pod.phase() == Phase.WAITING && file.get().ring().has(node)) {
                 enter(node, Phase.STARTING);
-            } else if (pod.phase() == Phase.STARTING && ring != null && !behind.contains(node)) {
+            } else if (pod.phase() == Phase.STARTING && ring != null && !behind.contains(node) && !isCutOff(node)) {
+                failedStarts.replace(pod.uid(), 0);
                 enter(node, Phase.READY);
             }
         }
@@ -172,7 +226,19 @@ final class World {
     private void enter(int node, Phase phase) {
         Pod pod = pods.get(node);
         String version = phase == pod.phase() ? pod.version() : "v" + uids++;
-        pods.put(node, new Pod(node, pod.uid(), version, pod.revision(), phase, "", pod.machine(), pod.memoryBytes()));
+        boolean isRestarting = failedStarts.getOrDefault(pod.uid(), TRIES) < TRIES;
+        pods.put(
+                node,
+                new Pod(
+                        node,
+                        pod.uid(),
+                        version,
+                        pod.revision(),
+                        phase,
+                        isRestarting,
+                        "",
+                        pod.machine(),
+                        pod.memoryBytes()));
     }
 
     /** A dead node comes back as a new process. */
@@ -192,7 +258,11 @@ final class World {
     }
 
     private boolean serves(int node) {
-        return ring != null && runs(node) && pods.get(node).phase() != Phase.TERMINATING;
+        return ring != null && runs(node) && pods.get(node).phase() != Phase.TERMINATING && !isCutOff(node);
+    }
+
+    private boolean isCutOff(int node) {
+        return pods.get(node).revision().startsWith(CUT_OFF);
     }
 
     boolean isPlaced() {
@@ -219,12 +289,15 @@ final class World {
                         "v" + setVersion, wanted.checksum(), size, pods.size(), fileRevision, revision(), memoryBytes),
                 file,
                 pods.values().stream().filter(pod -> pod.node() <= size).toList(),
-                IntStream.rangeClosed(1, size).mapToObj(this::report).toList());
+                IntStream.rangeClosed(1, size).mapToObj(this::report).toList(),
+                hasOtherZones);
     }
 
     private NodeReport report(int node) {
         if (ring == null || !runs(node) || slow.contains(node)) {
             return NodeReport.silent(node, "", "down");
+        } else if (isCutOff(node)) {
+            return new NodeReport(node, "", Optional.empty(), Map.of(), Map.of(), Map.of(), Optional.empty());
         }
         Map<String, String> raft = new HashMap<>();
         for (int partition = 0; partition < placed.partitions(); partition++) {
