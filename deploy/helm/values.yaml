@@ -1,7 +1,8 @@
 # docs/kubernetes.md explains how to install and change a cluster.
 
 nodes: 3 # 3 to 64. In three zones, only a multiple of three adds memory
-partitions: 16 # fixed at the installation; choose 64 if the cluster may grow beyond six nodes
+partitions: 16 # choose 64 if the cluster may grow beyond six nodes
+allowOutage: false # lets you multiply the partitions, or switch settings.cluster.partition_keys on. Clients get errors meanwhile
 
 # The tables of docs/configuration.md. The chart writes the name, the secret, the version of the ring and the nodes.
 settings:

@@ -24,6 +24,9 @@ spec:
             - --nodes={{ .Values.nodes }}
             - --settings={{ include "ringleader.settings" . | b64enc }}
             - --read-zones={{ .Values.controller.readZones }}
+            {{- if .Values.allowOutage }}
+            - --allow-outage
+            {{- end }}
           readinessProbe: { exec: { command: [test, -e, /tmp/ready] }, periodSeconds: 2, timeoutSeconds: 5 }
           resources: {{ toJson .Values.controller.resources }}
           volumeMounts: {{- include "ringleader.mounts" . | nindent 12 }}

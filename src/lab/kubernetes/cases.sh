@@ -112,6 +112,35 @@ case_same() {
     sleep 10
     [[ $(identity) == "$before" ]]
 }
+case_refusals() {
+    before=$(identity)
+    is_refused settings.cluster.raeds=local cluster.raeds
+    is_refused resources.limits.memory=100Mi 'Too little memory'
+    is_refused partitions=64 'has 16 partitions'
+    is_refused usersSecret= Logins
+    settle
+    [[ $(identity) == "$before" ]]
+}
+case_more_partitions() {
+    before=$(of_pods metadata.uid)
+    deliver partitions=32,allowOutage=true --wait
+    echo partitions=32 >>values
+    end_of_outage
+    ring | grep '^partitions = 32'
+    [[ $(of_pods metadata.uid) == "$before" ]]
+    is_refused partitions=16,allowOutage=true 'can only be multiplied'
+}
+case_interrupted_repartition() { # the controller and a node die in the outage, and the next values have a mistake
+    echo settings.cluster.partition_keys=true >>values
+    deliver allowOutage=true
+    timeout 400 grep -m 1 'Waiting for the last transactions' < <(tail -f -n "+$first_line" "$LOGS/db.controller")
+    kill_process db.cache-2
+    crash -l app.kubernetes.io/component=controller --wait=false
+    is_refused settings.cluster.raeds=local cluster.raeds
+    end_of_outage
+    ring | grep 'partition_keys = true'
+    settle
+}
 case_five() { change nodes=5 && has 5; }
 case_machine_dies() { # a machine with two nodes
     machine=$(machines -l $nodes | sort | uniq -d | tail -n 1) before=$(ring)
@@ -134,15 +163,6 @@ case_setting() {
         printf 'set login 0 0 9\r\nann apple\r\nstats settings\r\nquit\r\n' >&3
         grep 'maxconns 2000' <&3
     done
-}
-case_refusals() {
-    before=$(identity)
-    is_refused settings.cluster.raeds=local cluster.raeds
-    is_refused resources.limits.memory=100Mi 'Too little memory'
-    is_refused partitions=64 'has 16 partitions'
-    is_refused usersSecret= Logins
-    settle
-    [[ $(identity) == "$before" ]]
 }
 case_broken_rollout() { # no machine has room for the new pods
     deliver resources.requests.cpu=100
@@ -173,11 +193,12 @@ case_larger_disks() {
     [[ $(kubectl get statefulset/cache pvc/data-cache-{0,1,2} -o 'jsonpath={..requests.storage}') == '40Gi 40Gi 40Gi 40Gi' ]]
 }
 case_new_user() {
+    before=$(kubectl -n web get pod shop -o 'jsonpath={..restartCount}')
     users $'ann:apple\nbob:berry'
     change podAnnotations.users=second
     users bob:berry
     change podAnnotations.users=third
-    [[ $(kubectl -n web get pod shop -o 'jsonpath={..restartCount}') == '0 0' ]]
+    [[ $(kubectl -n web get pod shop -o 'jsonpath={..restartCount}') == "$before" ]]
 }
 case_large_values() {
     notes | grep 'limits: { memory: 256Mi }'
@@ -235,9 +256,9 @@ case_reinstall() { # the application gets errors meanwhile, but its counters sta
     end_of_outage
 }
 
-(($#)) || set -- install every-value same five machine-dies three rollback rollback-down second-thoughts setting refusals \
-    broken-rollout restart-in-stuck-rollout larger-disks new-user two-in-one-zone cancel all-in-one-zone ipv6 ipv6-first dependency \
-    former-release former-dependency change-while-down old-image lost-disk backup restore reinstall large-values
+(($#)) || set -- install every-value same refusals more-partitions interrupted-repartition five machine-dies three rollback rollback-down \
+    second-thoughts setting broken-rollout restart-in-stuck-rollout larger-disks new-user change-while-down old-image lost-disk backup \
+    restore reinstall large-values two-in-one-zone cancel all-in-one-zone ipv6 ipv6-first dependency former-release former-dependency
 touch "$LOGS"/{db.controller,web.shop}
 for name; do
     began=$EPOCHSECONDS first_line=$(($(wc -l <"$LOGS/db.controller") + 1))

@@ -1,6 +1,7 @@
 # With these values, the chart renders all its objects, and the settings in every-value.toml.
 nodes: 6
 partitions: 64
+allowOutage: true
 settings:
   cluster: { partition_keys: true, reads: local, refuse_flush_all: true }
   ring: { load_factor: 1.25 }

@@ -3,12 +3,13 @@ package io.ringleader.cli.kubernetes;
 import io.ringleader.cli.kubernetes.Observed.Pod;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.SettingsOrder;
+import io.ringleader.store.command.Closure;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * All that the controller can do. Each step is at most one write, which fails if its object has changed since the
- * observation. So the controller may be killed at any time, or run twice.
+ * All that the controller can do. Each step except a repartition is at most one write, which fails if its object has
+ * changed since the observation. So the controller may be killed at any time, or run twice.
  */
 sealed interface Action {
     /** The user must correct something. */
@@ -30,6 +31,9 @@ sealed interface Action {
     record ApplyRing(RingRecord ring) implements Action {}
 
     record ApplySettings(SettingsOrder order, List<String> changes) implements Action {}
+
+    /** Does what {@code ringleader repartition} does, which may be repeated after any failure. */
+    record RaisePartitions(Closure target) implements Action {}
 
     record Done(RingRecord ring, Optional<String> warning) implements Action {}
 }

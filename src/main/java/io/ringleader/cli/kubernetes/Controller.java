@@ -1,14 +1,20 @@
 package io.ringleader.cli.kubernetes;
 
+import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.client.Outside;
+import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.cli.client.RingClient;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.kubernetes.Observed.Pod;
 import io.ringleader.cli.kubernetes.Observed.StatefulSet;
+import io.ringleader.cli.repartition.Repartition;
+import io.ringleader.cli.repartition.RepartitionPlan;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
+import io.ringleader.store.command.Closure;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -18,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -27,6 +34,8 @@ final class Controller {
     private static final Logger log = LoggerFactory.getLogger(Controller.class);
     private static final int ANSWER_MILLIS = 3_000;
     private static final int SECRET_BYTES = 32;
+    /** The check before a repartition may read all keys, so it must not repeat each second. */
+    private static final long REFUSAL_PAUSE_MILLIS = 30_000;
 
     private final Release release;
     private final SecureRandom random;
@@ -45,7 +54,7 @@ final class Controller {
             Release.Secret secret = release.secret();
             Observed seen = observe(wanted, secret.file());
             Action step = new NextStep(wanted, seen).choose();
-            take(step, wanted, seen.set(), secret);
+            take(step, wanted, seen, secret);
             return step instanceof Action.Done;
         } catch (IOException | CommandFailedException e) {
             say(Level.WARN, "Trying again: " + e.getMessage());
@@ -67,24 +76,39 @@ final class Controller {
             if (ip.isEmpty()) {
                 reports.add(NodeReport.silent(node, name, "it does not run"));
             } else {
-                targets.add(new NodeTarget(node, name, new InetSocketAddress(ip, Names.CLIENT_PORT)));
+                targets.add(target(pod.get()));
             }
         }
         boolean hasOtherZones = otherZones.existBeside(pods);
-        if (wanted.checked().isPresent()) {
-            reports.addAll(ask(targets, wanted.config()));
+        Optional<ClusterConfig> access = access(wanted, file);
+        if (access.isPresent()) {
+            reports.addAll(ask(targets, access.get()));
         }
         requireOneCluster(release.names(), reports);
         return new Observed(set, file, pods, reports, hasOtherZones);
     }
 
+    private NodeTarget target(Pod pod) {
+        return new NodeTarget(
+                pod.node(), release.names().pod(pod.node()), new InetSocketAddress(pod.ip(), Names.CLIENT_PORT));
+    }
+
+    /** Returns a configuration with the name and the users. Wrong values must not hide an unfinished repartition. */
+    private static Optional<ClusterConfig> access(Wanted wanted, Optional<NodeFile> file) {
+        return wanted.checked()
+                .or(() -> file.flatMap(last -> Wanted.check(
+                                wanted.names(), "", last.ring().nodes().size(), last.settings(), false)
+                        .checked()));
+    }
+
     /** Disks outlive their release, so a new pod may find the disk of an earlier cluster with the same name. */
     static void requireOneCluster(Names names, List<NodeReport> reports) {
         Map<String, List<String>> clusters = new LinkedHashMap<>();
+        List<NodeReport> switchingLater = RepartitionState.nodesBehind(reports);
         for (NodeReport report : reports) {
             String pod = names.pod(report.id());
             report.clusterId()
-                    .filter(id -> !report.isReplaced())
+                    .filter(id -> !report.isReplaced() && !switchingLater.contains(report))
                     .ifPresent(id -> clusters.computeIfAbsent(id, unused -> new ArrayList<>())
                             .add(pod + " with the claim data-" + pod));
         }
@@ -109,7 +133,7 @@ final class Controller {
         return reports;
     }
 
-    private void take(Action step, Wanted wanted, StatefulSet set, Release.Secret secret)
+    private void take(Action step, Wanted wanted, Observed seen, Release.Secret secret)
             throws IOException, InterruptedException {
         if (step instanceof Action.Refuse refuse) {
             say(Level.ERROR, "Refused: " + refuse.reason());
@@ -118,9 +142,11 @@ final class Controller {
         } else if (step instanceof Action.WriteFile write) {
             release.writeFile(secret, write.file(), secret.file().isPresent() ? secret.peerSecret() : drawSecret());
             say(Level.INFO, "Wrote the file for nodes " + write.file().ring().nodeIds() + ".");
-            secret.file().flatMap(NodeFile::parse).ifPresent(before -> warnOfLargerValues(before, wanted.config()));
+            secret.file()
+                    .flatMap(NodeFile::parse)
+                    .ifPresent(before -> write.file().parse().ifPresent(after -> warnOfLargerValues(before, after)));
         } else if (step instanceof Action.SetPods pods) {
-            release.setPods(set, pods.size(), pods.fileRevision());
+            release.setPods(seen.set(), pods.size(), pods.fileRevision());
             say(
                     Level.INFO,
                     "Asked for " + pods.size() + " pods with revision " + pods.fileRevision() + " of the file.");
@@ -136,11 +162,47 @@ final class Controller {
         } else if (step instanceof Action.ApplySettings apply) {
             client(wanted, secret).apply(apply.order());
             say(Level.INFO, String.join(" ", apply.changes()));
+        } else if (step instanceof Action.RaisePartitions raise) {
+            repartition(
+                    raise.target(),
+                    access(wanted, seen.file()).orElseThrow(() -> new IOException("the users cannot be read.")),
+                    seen,
+                    secret);
         } else {
             Action.Done done = (Action.Done) step;
             String warning = done.warning().map(text -> " " + text).orElse("");
             say(warning.isEmpty() ? Level.INFO : Level.WARN, "Done: " + describe(done.ring()) + warning);
         }
+    }
+
+    private void repartition(Closure target, ClusterConfig access, Observed seen, Release.Secret secret)
+            throws InterruptedException {
+        List<NodeTarget> nodes = seen.pods().stream()
+                .filter(pod -> seen.answer(pod.node()).isPresent())
+                .map(this::target)
+                .toList();
+        Members members = new Members(Optional.of(access.name()), nodes, NodeTarget.login(access), Outside.REAL);
+        Repartition repartition = new Repartition(
+                members, Optional.of(secret.peerSecret()), target, Set.of(), line -> say(Level.INFO, line));
+        RepartitionPlan plan;
+        try {
+            plan = repartition.plan();
+        } catch (CommandFailedException e) {
+            if (RepartitionState.unfinished(seen.reports()).isPresent()) {
+                throw e;
+            }
+            say(Level.ERROR, "Refused: The partitions stay, because " + e.getMessage());
+            Thread.sleep(REFUSAL_PAUSE_MILLIS);
+            return;
+        }
+        say(Level.WARN, "Repartitioning. Clients get errors for about " + plan.pauseSeconds() + " s.");
+        Repartition.Outcome outcome = repartition.carryOut();
+        if (!outcome.missed().isEmpty()) {
+            throw new CommandFailedException(
+                    outcome.missed().stream().map(release.names()::pod).toList()
+                            + " have missed the repartition, and need empty disks. See \"More partitions\" in docs/kubernetes.md.");
+        }
+        say(Level.INFO, "The number of partitions is now " + outcome.ring().partitioning() + ".");
     }
 
     private void warnOfLargerValues(ClusterConfig before, ClusterConfig after) {

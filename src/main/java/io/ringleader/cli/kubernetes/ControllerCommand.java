@@ -38,6 +38,9 @@ public final class ControllerCommand extends Subcommand {
     @Option(names = "--read-zones", description = "Read the zones of the machines, instead of using their names.")
     private boolean readsZones;
 
+    @Option(names = "--allow-outage", description = "Repartition the cluster if the settings ask for it.")
+    private boolean allowsOutage;
+
     @Option(
             names = "--ready-file",
             paramLabel = "FILE",
@@ -53,7 +56,7 @@ public final class ControllerCommand extends Subcommand {
         String toml = new String(Base64.getDecoder().decode(settings), StandardCharsets.UTF_8);
         while (true) {
             // Check again each time, because the file of the users may change.
-            if (controller.step(Wanted.check(names, checksum, nodes, toml))) {
+            if (controller.step(Wanted.check(names, checksum, nodes, toml, allowsOutage))) {
                 Files.writeString(readyFile, "");
                 Thread.sleep(IDLE_PAUSE_MILLIS);
             } else {

@@ -7,11 +7,13 @@ import io.ringleader.cli.admin.RingChange;
 import io.ringleader.cli.admin.SettingsChange;
 import io.ringleader.cli.admin.UpgradeAdvice;
 import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.cli.kubernetes.Observed.Phase;
 import io.ringleader.cli.kubernetes.Observed.Pod;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.RingRecord.Member;
 import io.ringleader.config.Settings;
+import io.ringleader.store.command.Closure;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,6 +24,36 @@ import java.util.stream.IntStream;
 /** Chooses the next step of the controller. This is a pure function of what is wanted and what is observed. */
 record NextStep(Wanted wanted, Observed seen) {
     Action choose() {
+        return seen.file()
+                .flatMap(file -> seen.ring().flatMap(ring -> finishRepartition(file, ring)))
+                .orElseGet(this::followValues);
+    }
+
+    /**
+     * A begun repartition comes first, even if the values are now wrong, because only its end ends the outage. The file changes
+     * last. Suppose a node is down while its peers switch: it could not start with the new file.
+     */
+    private Optional<Action> finishRepartition(NodeFile file, RingRecord ring) {
+        Optional<Closure> unfinished = RepartitionState.unfinished(
+                seen.reports().stream().filter(report -> ring.has(report.id())).toList());
+        boolean isFileOld = ring.descendsFrom(file.ring())
+                && ring.partitioningMistake(file.ring()).isPresent();
+        if (unfinished.isEmpty() && !isFileOld) {
+            return Optional.empty();
+        }
+        List<Integer> members = file.ring().nodeIds().stream().filter(ring::has).toList();
+        if (members.stream().allMatch(node -> seen.answer(node).isPresent())) {
+            return Optional.of(
+                    unfinished.isPresent()
+                            ? new Action.RaisePartitions(unfinished.get())
+                            : new Action.WriteFile(file.withPartitionsOf(ring)));
+        }
+        return providePods(Math.max(seen.set().size(), file.ring().nodes().size()), file.revision())
+                .or(() -> Optional.of(
+                        new Action.Wait("The new partitions need all nodes. " + String.join(" ", absences(members)))));
+    }
+
+    private Action followValues() {
         if (!seen.set().checksum().equals(wanted.checksum())) {
             return new Action.Wait(
                     "The StatefulSet has other values than this controller. If this lasts, Kubernetes has"
@@ -58,7 +90,7 @@ record NextStep(Wanted wanted, Observed seen) {
     private Action install() {
         return providePods(wanted.nodes(), NodeFile.FIRST_REVISION)
                 .or(() -> ZoneChoice.of(wanted.nodes(), seen)
-                        .map(zones -> new Action.WriteFile(NodeFile.first(wanted, wanted.ring(1, zones::zoneOf)))))
+                        .map(zones -> new Action.WriteFile(NodeFile.first(wanted, wanted.firstRing(zones::zoneOf)))))
                 .orElseGet(() -> new Action.Wait("Not all pods have a machine yet."));
     }
 
@@ -139,13 +171,13 @@ record NextStep(Wanted wanted, Observed seen) {
         if (!absences.isEmpty() || zones.isEmpty()) {
             return new Action.Wait("Not all nodes are up. " + String.join(" ", absences));
         }
-        RingRecord next = wanted.ring(ring.version() + 1, zones.get()::zoneOf);
+        RingRecord next = wanted.ring(ring, zones.get()::zoneOf).withVersion(ring.version() + 1);
         if (isUnsafeShrink(ring, next)) {
             return new Action.Refuse("With " + wanted.nodes() + " nodes, one machine would hold a majority of a"
                     + " partition. Keep " + ring.nodes().size() + " nodes, and first spread the pods "
                     + wanted.names().pod(1) + " to " + wanted.names().pod(wanted.nodes())
                     + " over more machines. See \"Zones\" in docs/kubernetes.md.");
-        } else if (!wanted.ring(ring.version(), node -> zoneIn(ring, node)).equals(ring)) {
+        } else if (!wanted.ring(ring, node -> zoneIn(ring, node)).equals(ring)) {
             // This step does not wait for the replicas, so the user can cancel a change, or remove a dead node. If the
             // ring does not fit, the new pods may have the memory for it.
             Action apply = apply(ring, next);
@@ -153,11 +185,12 @@ record NextStep(Wanted wanted, Observed seen) {
                     ? apply
                     : awaitReplicas(ring).or(this::replacePod).orElse(apply);
         }
-        // New zones come last, because each replaced pod may move.
+        // More partitions may need the new pods. New zones come last, because each replaced pod may move.
         return awaitReplicas(ring)
                 .or(this::removeSparePods)
                 .or(this::replacePod)
                 .or(this::applySettings)
+                .or(() -> wanted.otherPartitionsThan(ring).map(Action.RaisePartitions::new))
                 .orElseGet(() -> zones.get().isSafer(next, ring)
                         ? apply(ring, next)
                         : new Action.Done(ring, zones.get().warning(ring, seen.hasOtherZones())));

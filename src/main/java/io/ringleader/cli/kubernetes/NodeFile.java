@@ -5,6 +5,7 @@ import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.RingRecord.Member;
+import io.ringleader.config.Schema;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,8 @@ import java.util.Optional;
  *
  * @param revision rises with each change of the settings. A checksum would not do. Suppose a container restarts with new
  *     settings, and then the user returns to the old settings: its pod would seem up to date
- * @param ring has a node for each pod, because a node starts only if the file names it
+ * @param ring has a node for each pod, because a node starts only if the file names it. Its partitions
+ *     overrule those of the settings, because a node refuses the new partitions before it has them
  * @param hasIpv6 see {@link Names}
  */
 record NodeFile(String settings, long revision, RingRecord ring, boolean hasIpv6) {
@@ -32,9 +34,20 @@ record NodeFile(String settings, long revision, RingRecord ring, boolean hasIpv6
     }
 
     NodeFile with(Wanted wanted, RingRecord newRing) {
-        long newRevision = wanted.settings().equals(settings) ? revision : revision + 1;
+        long newRevision =
+                withoutPartitions(wanted.settings()).equals(withoutPartitions(settings)) ? revision : revision + 1;
         return new NodeFile(
                 wanted.settings(), newRevision, newRing, wanted.names().hasIpv6());
+    }
+
+    NodeFile withPartitionsOf(RingRecord inForce) {
+        return new NodeFile(settings, revision, inForce.withNodes(ring.replicas(), ring.nodes()), hasIpv6);
+    }
+
+    private static List<String> withoutPartitions(String settings) {
+        return settings.lines()
+                .filter(line -> !line.matches("cluster\\.(partitions|partition_keys) = .*"))
+                .toList();
     }
 
     /** Returns the content; empty if the file has settings that only a later release knows. */
@@ -47,7 +60,16 @@ record NodeFile(String settings, long revision, RingRecord ring, boolean hasIpv6
     }
 
     String text(String secret) {
-        return text(settings, secret, ring.version(), ring.nodes(), hasIpv6);
+        List<String> lines = new ArrayList<>(withoutPartitions(settings));
+        lines.add(Schema.PARTITIONS.key() + " = " + ring.partitions());
+        // Release 0.10.0 knows neither of the next two settings.
+        if (ring.hasPartitionKeys()) {
+            lines.add(Schema.PARTITION_KEYS.key() + " = true");
+        }
+        if (ring.firstPartitions() > 0) {
+            lines.add(Schema.FIRST_PARTITIONS.key() + " = " + ring.firstPartitions());
+        }
+        return text(String.join("\n", lines), secret, ring.version(), ring.nodes(), hasIpv6);
     }
 
     static String text(String settings, String secret, long ringVersion, List<Member> nodes, boolean hasIpv6) {

@@ -30,13 +30,7 @@ record Objections(Wanted wanted, Observed seen) {
         }
         return UpgradeAdvice.againstDowngrade(seen.reports())
                 .map(advice -> String.join(" ", advice.lines()))
-                .or(this::otherPartitions)
-                .or(() -> seen.ring()
-                        .or(() -> seen.file().map(NodeFile::ring))
-                        .filter(ring ->
-                                ring.hasPartitionKeys() != wanted.config().get(Schema.PARTITION_KEYS))
-                        .map(ring -> "The cluster has partition_keys = " + ring.hasPartitionKeys() + "."))
-                .or(this::otherPartitionKeys)
+                .or(() -> seen.ring().or(() -> seen.file().map(NodeFile::ring)).flatMap(this::otherPartitions))
                 .or(() -> seen.file()
                         .filter(file -> !file.settings().equals(wanted.settings()))
                         .flatMap(NodeFile::parse)
@@ -48,28 +42,32 @@ record Objections(Wanted wanted, Observed seen) {
         return pod.phase() != Phase.WAITING && pod.phase() != Phase.TERMINATING;
     }
 
-    private Optional<String> otherPartitions() {
-        return seen.ring()
-                .or(() -> seen.file().map(NodeFile::ring))
-                .filter(ring -> ring.partitions() != wanted.config().partitions())
-                .map(ring -> seen.ring().isPresent()
-                        ? "The cluster has " + ring.partitions()
-                                + " partitions, and their number is fixed when a cluster is created."
-                        : "The chart was installed with " + ring.partitions() + " partitions, and no node tells how"
-                                + " many the disks have. If they have "
-                                + wanted.config().partitions()
-                                + ", uninstall the chart, and install it again with these values. The disks stay.");
+    private Optional<String> otherPartitions(RingRecord ring) {
+        RingRecord next = wanted.config().ringRecord();
+        boolean isPossible =
+                next.partitions() % ring.partitions() == 0 && (next.hasPartitionKeys() || !ring.hasPartitionKeys());
+        if (wanted.otherPartitionsThan(ring).isEmpty() || (isPossible && wanted.allowsOutage())) {
+            return Optional.empty();
+        } else if (seen.ring().isEmpty()) {
+            return Optional.of("The file of the nodes has " + describe(ring)
+                    + ", and no node tells what the disks have. If they have " + describe(next)
+                    + ", uninstall the chart, and install it again with these values. The disks stay.");
+        }
+        return Optional.of("The cluster has " + describe(ring) + ", but the values have " + describe(next) + ". "
+                + (isPossible
+                        ? "Clients get errors during this change. To allow that, set allowOutage=true."
+                        : "The number can only be multiplied, and partition keys can only be switched on. For anything else,"
+                                + " restore a backup into a new release."));
     }
 
-    private Optional<String> otherPartitionKeys() {
-        return seen.ring()
-                .filter(ring -> ring.hasPartitionKeys() != wanted.config().get(Schema.PARTITION_KEYS))
-                .map(ring -> "The cluster has " + (ring.hasPartitionKeys() ? "" : "no ")
-                        + "partition keys, and an upgrade of the chart cannot change that. Put the former value back.");
+    private static String describe(RingRecord ring) {
+        return ring.partitions() + " partitions" + (ring.hasPartitionKeys() ? " with partition_keys" : "");
     }
 
     private Optional<String> needsOutage(ClusterConfig before) {
-        ClusterConfig after = wanted.config();
+        ClusterConfig after = wanted.config()
+                .with(Schema.PARTITIONS, before.get(Schema.PARTITIONS))
+                .with(Schema.PARTITION_KEYS, before.get(Schema.PARTITION_KEYS));
         if (!before.agreement(true).equals(after.agreement(true))) {
             return Optional.of("Nodes with " + after.agreement(true) + " cannot work together with nodes with "
                     + before.agreement(true) + ". To stop all nodes, uninstall the chart. The disks stay.");
@@ -110,7 +108,7 @@ record Objections(Wanted wanted, Observed seen) {
     private long neededBytes(RingRecord inForce) {
         long[] sizes = Moves.partitionBytes(inForce.partitions(), seen.reports());
         RingRecord next = ZoneChoice.of(wanted.nodes(), seen)
-                .map(zones -> wanted.ring(inForce.version(), zones::zoneOf))
+                .map(zones -> wanted.ring(inForce, zones::zoneOf))
                 .orElse(inForce);
         long bytes = Stream.of(inForce.ring(), next.ring())
                 .flatMap(ring -> ring.nodes().stream().map(node -> NodeLoad.of(node, sizes, ring)))

@@ -7,10 +7,12 @@ import io.ringleader.cli.kubernetes.Observed.Machine;
 import io.ringleader.cli.kubernetes.Observed.Phase;
 import io.ringleader.cli.kubernetes.Observed.Pod;
 import io.ringleader.cli.kubernetes.Observed.StatefulSet;
+import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.RingRecord;
 import io.ringleader.net.peer.ClusterVersion;
 import io.ringleader.ring.Ring;
+import io.ringleader.store.command.Closure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,6 +62,12 @@ final class World {
     long memoryBytes = 2_048 * MIB;
     String image = "first";
     boolean hasOtherZones;
+    boolean allowsOutage;
+    /** The repartition for which the nodes of {@link #oldRings} are closed. */
+    private Closure closure;
+    /** The ring of each node that has yet to switch to its new partitions. */
+    final Map<Integer, RingRecord> oldRings = new TreeMap<>();
+
     Wanted wanted;
     /** Null until the cluster is founded. */
     RingRecord ring;
@@ -79,7 +87,7 @@ final class World {
     }
 
     void want(int nodes, String text) {
-        wanted = Wanted.check(NAMES, "values " + ++setVersion, nodes, text);
+        wanted = Wanted.check(NAMES, "values " + ++setVersion, nodes, text, allowsOutage);
     }
 
     /** Does what {@code kubectl scale} does. */
@@ -102,6 +110,7 @@ final class World {
 
     Action step() {
         Observed seen = observe();
+        Controller.requireOneCluster(NAMES, seen.reports());
         Action step = new NextStep(wanted, seen).choose();
         if (step instanceof Action.Evict) {
             assertThat(ring.nodeIds()).as("in step").allMatch(node -> serves(node) && !behind.contains(node));
@@ -156,6 +165,13 @@ final class World {
     void take(Action step, Observed seen) {
         if (step instanceof Action.WriteFile write && file.equals(seen.file())) {
             assertThat(write.file().parse()).as("a valid file").isPresent();
+            ClusterConfig written = write.file().parse().orElseThrow();
+            assertThat(ring == null ? List.<Integer>of() : ring.nodeIds())
+                    .as("each node could start with the file")
+                    .map(node -> oldRings.getOrDefault(node, ring))
+                    .allMatch(stored -> stored.partitioningMistake(
+                                    written.following(stored).ringRecord())
+                            .isEmpty());
             file = Optional.of(write.file());
         } else if (step instanceof Action.SetPods set && seen.set().version().equals("v" + setVersion)) {
             assertThat(placed == null ? List.<Integer>of() : placed.nodes())
@@ -170,13 +186,31 @@ final class World {
         } else if (step instanceof Action.Evict evict && pods.containsValue(evict.pod()) && hasBudget()) {
             enter(evict.pod().node(), Phase.TERMINATING);
         } else if (step instanceof Action.ApplyRing apply && apply.ring().version() == ring.version() + 1) {
+            assertThat(ring.partitioningMistake(apply.ring())).isEmpty();
+            assertThat(oldRings).as("closed nodes").isEmpty();
             ring = apply.ring();
+        } else if (step instanceof Action.RaisePartitions raise) {
+            repartition(raise.target());
         } else if (step instanceof Action.ApplySettings apply && apply.order().replaced() == settings.version()) {
             settings = settings.applied(apply.order().wanted()).completed();
         } else {
             return;
         }
         writes.add(step);
+    }
+
+    /** Acts as if each controller died early: the first call closes the partitions, and each further call switches one node. */
+    private void repartition(Closure target) {
+        if (oldRings.isEmpty()) {
+            assertThat(wanted.allowsOutage()).as("the outage is allowed").isTrue();
+            closure = target;
+            ring.nodeIds().forEach(node -> oldRings.put(node, ring));
+            return;
+        }
+        assertThat(target).isEqualTo(closure);
+        ring = oldRings.remove(oldRings.keySet().iterator().next())
+                .repartitioned(target.partitions(), target.wantsPartitionKeys());
+        placed = ring.ring();
     }
 
     private boolean hasBudget() {
@@ -318,8 +352,14 @@ final class World {
                 }
             }
         }
+        RingRecord own = oldRings.getOrDefault(node, ring);
+        if (oldRings.containsKey(node)) {
+            raft.put("0:closed_for_partitions", Integer.toString(closure.partitions()));
+            raft.put("0:closed_for_partition_keys", Boolean.toString(closure.wantsPartitionKeys()));
+        }
         Map<String, String> stats = Map.of(
-                "partitions", Integer.toString(ring.partitions()),
+                "cluster_id", Integer.toHexString(own.partitioning().hashCode()),
+                "partitions", Integer.toString(own.partitions()),
                 "cluster_version", Integer.toString(clusterVersion),
                 "memory_bytes", Long.toString(pods.get(node).memoryBytes() * 2 / 5));
         return new NodeReport(
@@ -329,7 +369,7 @@ final class World {
                 stats,
                 raft,
                 Map.of(),
-                Optional.of(ring),
+                Optional.of(own),
                 Optional.of(settings),
                 Optional.empty(),
                 Map.of());
