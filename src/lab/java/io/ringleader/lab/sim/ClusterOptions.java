@@ -39,6 +39,9 @@ public final class ClusterOptions implements Cloneable {
     public boolean oneMachine;
 
     public int partitions = 4;
+    /** Repartitions will multiply the partitions by this number. */
+    public int growth = 1;
+
     public boolean hasPartitionKeys;
     public int replicas = 3;
     public int virtualNodes = 32;
@@ -67,6 +70,8 @@ public final class ClusterOptions implements Cloneable {
     public long itemHeapBytes;
     /** The size of the heap if clients can fill it, so that a node with more replicas would end; otherwise 0. */
     public long smallHeapBytes;
+    /** A node refuses a repartition after which its items would take more heap than this. */
+    public long restartHeapBytes = Long.MAX_VALUE;
 
     /** What the partitions of a node may remember for proxies; 0 for the limit that follows from the other limits. */
     public long proxyStateMaxBytes;
@@ -168,7 +173,7 @@ public final class ClusterOptions implements Cloneable {
      * partitions, and looks up the addresses of all other nodes.
      */
     public long slowWorkMillis() {
-        return partitions * loadMaxMillis + lookUpsMillis();
+        return growth * partitions * loadMaxMillis + lookUpsMillis();
     }
 
     /** Returns how long two nodes may need for look-ups: an attempt that was in flight fails, and the next succeeds. */
@@ -199,6 +204,11 @@ public final class ClusterOptions implements Cloneable {
     ClusterConfig config(RingRecord of, Consumer<ClusterOptions> change) {
         return changed(options -> {
             options.ring = of;
+            if (of.firstPartitions() > 0) {
+                options.partitions = of.partitions();
+                options.hasPartitionKeys = of.hasPartitionKeys();
+                options.settings = settings.with(Schema.FIRST_PARTITIONS, (long) of.firstPartitions());
+            }
             change.accept(options);
         });
     }

@@ -46,6 +46,8 @@ public final class FaultAtlas {
     /** The rings that operators want to put into force. A ring leaves this list when a newer ring is in force. */
     private final List<RingRecord> wanted = new ArrayList<>();
 
+    private int repartitions;
+
     public FaultAtlas(SimCluster cluster) {
         this.cluster = cluster;
     }
@@ -57,6 +59,11 @@ public final class FaultAtlas {
      * Otherwise a replica may be lost before the atlas has seen which configuration the replica had committed.
      */
     public void look() {
+        if (repartitions < cluster.repartitions()) {
+            repartitions = cluster.repartitions();
+            committed.clear();
+            wanted.clear();
+        }
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             for (int node : cluster.nodes()) {
                 Raft raft = cluster.rafts(node).get(partition);
@@ -132,13 +139,15 @@ public final class FaultAtlas {
 
     /**
      * Returns whether the disk of the node has no damage. Damage to the log costs the node all its replicas. Damage to
-     * a snapshot costs only one replica, but to be safe, the atlas treats it in the same way. A node never reads its trash.
+     * a snapshot costs only one replica, but to be safe, the atlas treats it in the same way. A node never reads its trash,
+     * or its files from before a repartition.
      */
     private boolean isReadable(int node) {
         MemoryDisk disk = cluster.disk(node);
         return !disk.isAboutToLie()
                 && disk.damages().stream()
                         .allMatch(damage -> DamagedFiles.isSetAside(damage.path())
+                                || damage.path().startsWith("before-ring-")
                                 || damage.path().startsWith(Trash.DIRECTORY + "/"));
     }
 
@@ -194,9 +203,9 @@ public final class FaultAtlas {
         return !isReadable(node) || mayDamage(node);
     }
 
-    /** Returns whether the node may lose durable data now. */
+    /** Returns whether the node may lose durable data now. During a switch, the atlas does not know all new voters. */
     public boolean mayDamage(int node) {
-        if (!mayBearAllWanted(other -> other != node)) {
+        if (cluster.isSwitching() || !mayBearAllWanted(other -> other != node)) {
             return false;
         }
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {

@@ -11,13 +11,15 @@ import java.util.Map;
 /** Finds keys that belong to a given partition. */
 final class KeyFinder {
     private final Ring ring;
+    private final String prefix;
     private final boolean hasPartitionKeys;
     /** For each partition, the first of the keys "key0", "key1" and so on that belong to it. */
     private final Map<Integer, List<String>> keysOf = new HashMap<>();
 
     private int count;
 
-    KeyFinder(RingRecord record) {
+    KeyFinder(RingRecord record, String prefix) {
+        this.prefix = prefix;
         ring = record.ring();
         hasPartitionKeys = record.hasPartitionKeys();
     }
@@ -34,7 +36,7 @@ final class KeyFinder {
     String keyOf(int partition, int number) {
         List<String> found = keysOf.computeIfAbsent(partition, first -> new ArrayList<>());
         while (found.size() <= number) {
-            String key = "key" + tag(count++);
+            String key = prefix + tag(count++);
             keysOf.computeIfAbsent(partitionOf(key), first -> new ArrayList<>()).add(key);
         }
         return found.get(number);

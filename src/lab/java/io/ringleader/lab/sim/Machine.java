@@ -61,6 +61,9 @@ final class Machine {
      */
     boolean inUse;
 
+    /** The generation of the last process. */
+    Generation generation;
+
     int starts;
     /** How many times the machine was replaced by another machine. */
     int replaced;
@@ -299,6 +302,11 @@ final class Machine {
                 .filter(each -> !before.contains(each.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst();
+    }
+
+    /** Returns whether the node's next start continues its switch to new partitions. */
+    boolean isSwitching() {
+        return disk.exists("next/chosen") || disk.exists("next/install");
     }
 
     boolean isUp() {

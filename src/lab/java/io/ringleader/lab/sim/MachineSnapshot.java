@@ -24,6 +24,7 @@ public record MachineSnapshot(
         RingRecord.Member machine,
         MemoryDisk disk,
         ClusterConfig file,
+        int repartitions,
         long log,
         LogPositions positions,
         boolean hasSoleVoter) {
@@ -38,6 +39,7 @@ public record MachineSnapshot(
                     cluster.member(node),
                     disk,
                     cluster.file(cluster.configurationOf(node).ringRecord()),
+                    cluster.repartitions(),
                     seen.cluster().foundingServer(),
                     seen.log().positions(),
                     IntStream.range(0, stopped.partitions())

@@ -116,6 +116,9 @@ final class Plan {
     /** The checks after the mistakes of operators need room, too. And no earlier flush may be waiting. */
     final boolean hasMistakes;
 
+    /** The factors of the {@link Repartitions}. */
+    final List<Integer> repartitions;
+
     private boolean mayFill;
 
     Plan(long seed) {
@@ -174,6 +177,8 @@ final class Plan {
         locks = LockPlan.draw(random, this);
         // a generator of its own, so that this draw changes no other draw of a seed
         cluster.hasPartitionKeys = new SplittableRandom(seed).nextInt(PARTITION_KEYS_ONE_IN) == 0;
+        repartitions = mode == Mode.STORM ? Repartitions.drawFactors(seed) : List.of();
+        repartitions.forEach(factor -> cluster.growth *= factor);
     }
 
     private static Mode shortMode(long seed) {
@@ -441,6 +446,7 @@ final class Plan {
                 + (workloads.contains(Workload.HISTORY) ? ", " + mix : "")
                 + (steady == null ? "" : ", steady " + steady) + (greedy == null ? "" : ", greedy " + greedy)
                 + (proxies.count() == 0 ? "" : ", " + proxies) + locks + (hasDisaster ? ", a disaster" : "")
+                + (repartitions.isEmpty() ? "" : ", repartitions by " + repartitions)
                 + (hasMistakes ? ", mistakes" : "") + "; " + faultMillis
                 + " ms of faults: " + faults + (faultOfDay == null ? "" : ", then " + faultOfDay.name());
     }

@@ -271,7 +271,8 @@ public final class Proxies {
             coverage.saw(Sight.PROXY_LOST_ID);
         } else if (fenceable.contains(facts.incarnation()) && reason.contains("its id")) {
             coverage.saw(Sight.PROXY_FENCED);
-        } else if (hadDisaster && (reason.contains("was recovered") || reason.contains("other data"))) {
+        } else if ((hadDisaster && (reason.contains("was recovered") || reason.contains("other data")))
+                || (cluster.repartitions() > 0 && reason.contains("was repartitioned"))) {
             coverage.saw(Sight.PROXY_LOST_CLUSTER);
         } else {
             throw cluster.failure("A proxy exits without a cause: " + process.host + " says: " + reason);

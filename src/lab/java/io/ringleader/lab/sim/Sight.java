@@ -73,6 +73,11 @@ public enum Sight {
     RECOVERED("disaster: recover has finished"),
     RECOVER_INTERRUPTED("disaster: recover was interrupted"),
     LOST_NODES_RETURN("disaster: absent nodes have returned"),
+    REPARTITIONED("repartition: one has finished"),
+    REPARTITIONED_AGAIN("repartition: a second one has finished"),
+    REPARTITIONED_WITHOUT("repartition: one has finished without a node"),
+    REPARTITION_INTERRUPTED("repartition: one was interrupted"),
+    PARTITION_KEYS_ADDED("repartition: one has switched partition keys on"),
     KILL_MASKED_BY_PROXY("proxies: clients waited at most 500 ms while a node was killed or restarted"),
     KILL_IN_TRANSFER("proxies: clients waited at most 500 ms after a kill during a transfer of leadership"),
     PROXY_WITH_SINGLE_LINK("proxies: a proxy had a single link while clients competed for locks"),
@@ -82,7 +87,7 @@ public enum Sight {
     PROXY_SLEPT_IN_TRANSACTIONS("proxies: a proxy slept while the nodes aborted its transactions"),
     PROXY_LOST_ID("proxies: a proxy has ended because another proxy had its id"),
     PROXY_FENCED("proxies: a proxy has ended because its refused transactions took too much memory"),
-    PROXY_LOST_CLUSTER("proxies: a proxy has ended because of a disaster"),
+    PROXY_LOST_CLUSTER("proxies: a proxy has ended because of a disaster or a repartition"),
     FLIPPED_BIT_REPAIRED("a replica with a flipped bit was replaced");
 
     private final String text;

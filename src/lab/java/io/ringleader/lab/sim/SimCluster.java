@@ -11,6 +11,7 @@ import io.ringleader.node.Environment;
 import io.ringleader.node.Node;
 import io.ringleader.node.NodeProbe;
 import io.ringleader.node.cluster.Healing;
+import io.ringleader.node.repartition.NextCluster;
 import io.ringleader.node.status.NodeFacts;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.StepObserver;
@@ -51,11 +52,8 @@ public class SimCluster implements Target {
 
     private final long seed;
     private final ClusterOptions options;
-    private final List<NodeObserver> observers;
-    private final LeaseHolders leaseHolders = new LeaseHolders();
     private final VirtualWorld world;
-    private final ClusterConfig config;
-    private final KeyFinder keys;
+    private final List<Generation> generations = new ArrayList<>();
     private final SortedMap<Integer, Machine> machines = new TreeMap<>();
     /** The newest ring in force that any node has reported. */
     private RingRecord ring;
@@ -77,15 +75,15 @@ public class SimCluster implements Target {
     public SimCluster(long seed, ClusterOptions options, TraceRecorder recorder, NodeObserver... observers) {
         this.seed = seed;
         this.options = options;
-        this.observers = List.of(observers);
         world = new VirtualWorld(seed, 1_000_000_000L);
         world.latency(100_000, 1_000_000);
-        config = options.config();
-        keys = new KeyFinder(config.ringRecord());
-        tracing = new Tracing(recorder, world, config, options.nodes + options.spares, seed);
+        ClusterConfig config = options.config();
+        generations.add(Generation.first(config, List.of(observers)));
+        tracing = new Tracing(recorder, world, config, options, seed);
         for (int id = 1; id <= options.nodes + options.spares; id++) {
             MemoryDisk disk = new MemoryDisk(world.random().nextLong());
             Machine machine = new Machine(id, disk, new MachineClock(world), options, config);
+            machine.generation = newest();
             machine.inUse = id <= options.nodes;
             machines.put(id, machine);
         }
@@ -114,11 +112,12 @@ public class SimCluster implements Target {
         world.setPowered(host(id), true);
         machine.clock.wake();
         machine.configInForce = machine.config;
-        Map<Integer, Raft> before = new TreeMap<>(machine.rafts);
+        Map<Integer, Raft> before = machine.isSwitching() ? Map.of() : new TreeMap<>(machine.rafts);
         try {
             machine.hitsAtStart = machine.disk.faults().hits();
             machine.mayFail |= !machine.disk.deleted.isEmpty();
-            machine.node = Healing.start(machine.config, machine.disk, machine.clock, () -> recovered(machine));
+            ClusterConfig config = configAtStart(machine);
+            machine.node = Healing.start(config, machine.disk, machine.clock, () -> recovered(machine, config));
             machine.node.start();
             lookForLostReplicas(machine);
             machine.mayFail = false;
@@ -148,7 +147,42 @@ public class SimCluster implements Target {
         return false;
     }
 
-    private Node recovered(Machine machine) throws IOException {
+    /** Reads the disk only if the cluster has cut partitions, because each read may use up a planned fault. */
+    private ClusterConfig configAtStart(Machine machine) {
+        if (repartitions() == 0 && !machine.isSwitching()) {
+            return machine.config;
+        }
+        ClusterConfig config = NextCluster.configAtStart(machine.config, machine.disk);
+        RingRecord found = NextCluster.ringAtStart(machine.disk.copy(0)).orElse(config.ringRecord());
+        if (machine.isSwitching() && generations.stream().noneMatch(each -> each.hasPartitionsOf(found))) {
+            generations.add(newest().next(found));
+            ring = found;
+            tracing.onRepartition(config());
+        }
+        generations.stream().filter(each -> each.hasPartitionsOf(found)).forEach(each -> machine.generation = each);
+        return config;
+    }
+
+    private Generation newest() {
+        return generations.get(repartitions());
+    }
+
+    /** A repartition counts as soon as one node starts with the new partitions. */
+    public int repartitions() {
+        return generations.size() - 1;
+    }
+
+    /** Returns whether the node has last started with the partitions from before a repartition. */
+    public boolean isBehind(int id) {
+        return machines.get(id).generation.number() < repartitions();
+    }
+
+    /** Returns whether some nodes have chosen new partitions, and not all nodes have started with them. */
+    public boolean isSwitching() {
+        return nodes().stream().anyMatch(id -> isBehind(id) || machines.get(id).isSwitching());
+    }
+
+    private Node recovered(Machine machine, ClusterConfig config) throws IOException {
         if (machine.isUp()) {
             machine.process.kill(); // the node could not read all of its files
         }
@@ -157,10 +191,10 @@ public class SimCluster implements Target {
                 world,
                 host(machine.id),
                 () -> note("a node is asked to end"),
-                () -> {},
+                new SimRestart(this, machine),
                 partition -> observersOf(machine, partition));
         machine.process.onLoopFailure((loop, cause) -> failed(machine, loop, cause));
-        return new Node(machine.config, machine.id, environment);
+        return new Node(config, machine.id, environment);
     }
 
     private boolean lookForLostReplicas(Machine machine) {
@@ -170,14 +204,15 @@ public class SimCluster implements Target {
             if (!machine.isExcused()) {
                 throw failure("Node " + machine.id + " has given up files that were good");
             }
-            observers.forEach(NodeObserver::damageSetAside);
+            machine.generation.observers().forEach(NodeObserver::damageSetAside);
         }
         return reason.isPresent();
     }
 
     private StepObserver observersOf(Machine machine, int partition) {
-        List<StepObserver> checks = new ArrayList<>(List.of(leaseHolders.of(machine, partition)));
-        observers.forEach(observer -> checks.add(observer.of(machine.id, partition)));
+        List<StepObserver> checks =
+                new ArrayList<>(List.of(machine.generation.leaseHolders().of(machine, partition)));
+        machine.generation.observers().forEach(observer -> checks.add(observer.of(machine.id, partition)));
         List<StepObserver> all = new ArrayList<>();
         all.add(machine.observer(
                 partition,
@@ -559,10 +594,10 @@ public class SimCluster implements Target {
 
     /**
      * Returns the {@link Raft} of each partition in the node's process. If the node is down, returns the objects of its
-     * last process. Do not change these objects.
+     * last process. A node that {@link #isBehind} has none. Do not change these objects.
      */
     public Map<Integer, Raft> rafts(int id) {
-        return machines.get(id).rafts;
+        return isBehind(id) ? Map.of() : machines.get(id).rafts;
     }
 
     /** Returns the nodes on machines in use, whether they are members of the ring or not. */
@@ -621,21 +656,21 @@ public class SimCluster implements Target {
     // ---- queries
 
     public ClusterConfig config() {
-        return config;
+        return newest().config();
     }
 
     public int partitionOf(String key) {
-        return keys.partitionOf(key);
+        return newest().keys().partitionOf(key);
     }
 
     @Override
     public String tag(long number) {
-        return keys.tag(number);
+        return generations.get(0).keys().tag(number);
     }
 
     /** Returns a key that belongs to the partition. Each number gives a different key. */
     public String keyOf(int partition, int number) {
-        return keys.keyOf(partition, number);
+        return newest().keys().keyOf(partition, number);
     }
 
     /** Returns the partition's leader with the highest term; 0 if no leader is up. */
@@ -644,7 +679,7 @@ public class SimCluster implements Target {
         long term = -1;
         for (int id : machines.keySet()) {
             if (isUp(id)) {
-                Raft raft = machines.get(id).rafts.get(partition);
+                Raft raft = rafts(id).get(partition);
                 if (raft != null && raft.isLeader() && raft.term() > term) {
                     leader = id;
                     term = raft.term();
@@ -663,7 +698,7 @@ public class SimCluster implements Target {
     }
 
     public boolean everyPartitionIsLed() {
-        return IntStream.range(0, config.partitions()).allMatch(partition -> leaderOf(partition) != 0);
+        return IntStream.range(0, config().partitions()).allMatch(partition -> leaderOf(partition) != 0);
     }
 
     /** Waits until all replicas are voters. A new cluster gets this far only while all its nodes are up. */
@@ -684,7 +719,7 @@ public class SimCluster implements Target {
 
     /** Connects a new client to the node. The client waits longer for an answer than a command may take. */
     public TextClient client(int id) {
-        return client(id, 3 * config.timeouts().commandTimeoutMillis());
+        return client(id, 3 * config().timeouts().commandTimeoutMillis());
     }
 
     TextClient client(int id, long patienceMillis) {

@@ -46,7 +46,8 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>A {@link Contest}, in some runs: clients compete for locks in the healthy cluster.
- *   <li>Work: clients work. In a storm, faults begin and end meanwhile. A {@link SlowCluster} must keep serving.
+ *   <li>Work: clients work. In a storm, faults begin and end meanwhile, and some storms have {@link Repartitions}.
+ *       A {@link SlowCluster} must keep serving.
  *   <li>The verdict of the {@link Mode}: one fault hits an {@link OrdinaryDay}, an overload ends, or only a majority is
  *       healed after a storm, see {@link Progress}. Short runs omit this phase, or only look for leaks.
  *   <li>Rest: all nodes are healed, and the clients stop. All replicas must become equal, a leader must be able to
@@ -109,7 +110,7 @@ public final class Simulation {
         if (!plan.has(Fault.Trait.FAST_CLOCK)) {
             checks.add(new Stamps(this::nowMillis, plan.has(Fault.Trait.LATE)));
         }
-        if (plan.mix.flushes() > 0 && plan.cluster.trashMillis == Draws.DAY_MILLIS) {
+        if (plan.mix.flushes() > 0 && plan.cluster.trashMillis == Draws.DAY_MILLIS && plan.repartitions.isEmpty()) {
             checks.add(flushUndo);
         }
         cluster = new SimCluster(seed, plan.cluster, recorder, checks.toArray(NodeObserver[]::new));
@@ -340,6 +341,10 @@ public final class Simulation {
         }
         scene.watchNodes(plan.downMeanMillis);
         plan.faults.begin(scene, coverage);
+        for (int factor : plan.repartitions) {
+            cluster.runMillis(random.nextLong(plan.faultMillis / 2));
+            new Repartitions(scene, plan.faults, random, coverage).run(factor);
+        }
         long endMillis = cluster.nowMillis() + plan.faultMillis;
         clients.forEach(each -> each.runCommands(plan.faultMillis));
         cluster.runMillis(Math.max(0, endMillis - cluster.nowMillis()));

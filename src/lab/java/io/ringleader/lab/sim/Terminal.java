@@ -31,12 +31,16 @@ public final class Terminal implements Outside {
     }
 
     private final SimCluster cluster;
-    private final long killedMillis;
+    private long killedMillis;
     private final List<BlockingSocket> sockets = new ArrayList<>();
 
     /** @param millis after this time, the operator kills the command */
     public Terminal(SimCluster cluster, long millis) {
         this.cluster = cluster;
+        killAfter(millis);
+    }
+
+    public void killAfter(long millis) {
         killedMillis = cluster.nowMillis() + millis;
     }
 

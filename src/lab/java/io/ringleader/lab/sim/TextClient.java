@@ -73,7 +73,7 @@ public final class TextClient implements ConnectionHandler {
 
     /** @param patienceMillis how long {@link #ask} waits for an answer before it fails */
     public TextClient(World world, long patienceMillis) {
-        this(world, patienceMillis, () -> "", new Tracing(TraceRecorder.OFF, null, null, 0, 0));
+        this(world, patienceMillis, () -> "", new Tracing(TraceRecorder.OFF, null, null, null, 0));
     }
 
     TextClient(World world, long patienceMillis, Supplier<String> traceOnFailure, Tracing tracing) {

@@ -23,7 +23,7 @@ final class Tracing {
 
     private final TraceRecorder recorder;
     private final VirtualWorld world;
-    private final ClusterConfig config;
+    private ClusterConfig config;
     private final TracedMessages messages = new TracedMessages(this);
     /**
      * The future ends of faults that end by themselves, by time. Before {@link #record} records an event, it records
@@ -40,14 +40,24 @@ final class Tracing {
     private long operations;
     private boolean failed;
 
-    Tracing(TraceRecorder recorder, VirtualWorld world, ClusterConfig config, int machines, long seed) {
+    Tracing(TraceRecorder recorder, VirtualWorld world, ClusterConfig config, ClusterOptions options, long seed) {
         this.recorder = recorder;
         this.world = world;
         this.config = config;
         if (recorder.isOn()) {
-            recorder.record(new TraceEvent.Run(0, seed, machines, config.partitions(), config.replicas(), "simulated"));
+            recorder.record(new TraceEvent.Run(
+                    0,
+                    seed,
+                    options.nodes + options.spares,
+                    options.growth * config.partitions(),
+                    config.replicas(),
+                    "simulated"));
             world.watchLinks(this::linkChanged);
         }
+    }
+
+    void onRepartition(ClusterConfig next) {
+        config = next;
     }
 
     boolean isOn() {

@@ -17,9 +17,9 @@ final class GroupChecks {
     private final Map<Long, Long> leaderOfTerm = new HashMap<>();
     final TermReports reports = new TermReports();
 
-    GroupChecks(int partition, Coverage coverage) {
+    GroupChecks(int partition, boolean isChild, Coverage coverage) {
         this.coverage = coverage;
-        ledger = new Ledger(partition, coverage);
+        ledger = new Ledger(partition, isChild, coverage);
     }
 
     /** Creates checks for the node's replica. They can be used until the next start of the node. */

@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.NextFiles;
 import io.ringleader.store.command.CommandBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,9 +40,16 @@ final class Ledger {
     private final Map<Integer, Batch> lastBatches = new HashMap<>();
     private final CRC32C crc = new CRC32C();
 
-    Ledger(int partition, Coverage coverage) {
+    /** Whether a repartition has made the group. Then its first voters begin with a snapshot. */
+    final boolean isChild;
+
+    Ledger(int partition, boolean isChild, Coverage coverage) {
+        this.isChild = isChild;
         this.partition = partition;
         this.coverage = coverage;
+        if (isChild) {
+            committed.add(new Committed(NextFiles.FIRST.term(), NextFiles.FIRST.term()));
+        }
     }
 
     /** Fails the run if {@code holds} is false. The message is created only then, because checks run very often. */

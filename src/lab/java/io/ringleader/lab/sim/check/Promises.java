@@ -12,6 +12,7 @@ import io.ringleader.raft.Message.SnapshotReply;
 import io.ringleader.raft.Message.VoteReply;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.NextFiles;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ final class Promises {
     private final Ledger ledger;
     private final Coverage coverage;
     private final LibraryLog library;
+    private boolean hasStarted;
     private HardState hardState = HardState.INITIAL;
     private LogTerms log = new LogTerms();
     /** Writes that the log has received but has not yet reported as durable. */
@@ -98,7 +100,11 @@ final class Promises {
      * or all, of the writes that were not yet reported as durable. From now on, the found state counts as durable.
      */
     void recovered(Raft raft) {
-
+        if (ledger.isChild && !hasStarted && raft.isVoter()) {
+            apply(new HardState(NextFiles.FIRST.term(), HardState.NOBODY));
+            apply(NextFiles.FIRST);
+        }
+        hasStarted = true;
         String expected = describe();
         while (!matches(raft)) {
             ledger.require(

@@ -30,9 +30,9 @@ final class Refusals {
 
     private final SimCluster cluster;
     /** By partition: the largest size that its durable items have had so far. */
-    private final long[] mostDurableBytes;
+    private long[] mostDurableBytes;
     /** By partition: the size of its largest replica. */
-    private final long[] sizes;
+    private long[] sizes;
     /** When {@link #sizes} were measured. */
     private long lookMillis;
     /** When a node was last nearly full. */
@@ -87,6 +87,10 @@ final class Refusals {
         if (!hasCaches()) {
             return;
         }
+        if (sizes.length < cluster.config().partitions()) {
+            sizes = amongChildren(sizes);
+            mostDurableBytes = amongChildren(mostDurableBytes);
+        }
         Arrays.setAll(sizes, each -> cluster.leaderOf(each) == 0 ? sizes[each] : 0);
         for (int id : cluster.nodes()) {
             if (cluster.isUp(id)) {
@@ -102,6 +106,14 @@ final class Refusals {
         countRefusals();
         lookMillis = cluster.nowMillis();
         fullMillis = fullestBytes() >= roomBytes() / 100 * FULL_PERCENT ? cluster.nowMillis() : fullMillis;
+    }
+
+    /** Divides the bytes of each partition among the partitions that a repartition has made of it. */
+    private long[] amongChildren(long[] bytes) {
+        int factor = cluster.config().partitions() / bytes.length;
+        return IntStream.range(0, factor * bytes.length)
+                .mapToLong(child -> bytes[child / factor] / factor)
+                .toArray();
     }
 
     boolean isJustified(String command) {

@@ -13,10 +13,21 @@ import java.util.TreeMap;
  */
 public final class SafetyChecks implements NodeObserver {
     private final Coverage coverage;
+    private final boolean areChildren;
     private final Map<Integer, GroupChecks> groups = new TreeMap<>();
 
     public SafetyChecks(Coverage coverage) {
+        this(coverage, false);
+    }
+
+    private SafetyChecks(Coverage coverage, boolean areChildren) {
         this.coverage = coverage;
+        this.areChildren = areChildren;
+    }
+
+    @Override
+    public NodeObserver afterRepartition() {
+        return new SafetyChecks(coverage, true);
     }
 
     @Override
@@ -26,7 +37,7 @@ public final class SafetyChecks implements NodeObserver {
 
     @Override
     public StepObserver of(int node, int partition) {
-        return groups.computeIfAbsent(partition, id -> new GroupChecks(id, coverage))
+        return groups.computeIfAbsent(partition, id -> new GroupChecks(id, areChildren, coverage))
                 .replica(node);
     }
 }

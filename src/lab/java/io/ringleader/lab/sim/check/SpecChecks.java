@@ -6,6 +6,7 @@ import io.ringleader.lab.spec.TraceValidator;
 import io.ringleader.raft.StepObserver;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -58,6 +59,7 @@ public final class SpecChecks implements NodeObserver {
             "UpdateTerm");
 
     private final Map<Integer, TraceValidator> validators = new TreeMap<>();
+    private Optional<SpecChecks> successor = Optional.empty();
 
     /** Returns the actions that must occur in a suite of runs. */
     public static List<String> expectedCoverage() {
@@ -66,10 +68,17 @@ public final class SpecChecks implements NodeObserver {
 
     /** Counts how often each action of the specification explained a step. */
     public void count(Coverage coverage) {
+        successor.ifPresent(next -> next.count(coverage));
         validators
                 .values()
                 .forEach(validator ->
                         validator.timesTaken().forEach((action, times) -> coverage.saw(ACTION + action, times)));
+    }
+
+    @Override
+    public NodeObserver afterRepartition() {
+        successor = Optional.of(new SpecChecks());
+        return successor.orElseThrow();
     }
 
     @Override

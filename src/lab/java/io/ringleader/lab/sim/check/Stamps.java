@@ -44,6 +44,11 @@ public final class Stamps implements NodeObserver {
     }
 
     @Override
+    public NodeObserver afterRepartition() {
+        return new Stamps(trueMillis, mayPause);
+    }
+
+    @Override
     public StepObserver of(int node, int partition) {
         return new StepObserver() {
             /** The least lead of all times that this replica has learned. */

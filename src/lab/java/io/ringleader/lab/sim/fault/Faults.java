@@ -74,6 +74,7 @@ public final class Faults {
     /** The faults that are due, and wait for the next command of a client. */
     private final ArrayDeque<Fault> waiting = new ArrayDeque<>();
 
+    private boolean isPaused;
     private Scene scene;
     private Coverage coverage;
 
@@ -208,7 +209,12 @@ public final class Faults {
         }
     }
 
-    private void soon(Fault fault, int node, long maxMicros) {
+    /** During a pause, only {@link #strikeForEver} lets a fault happen. */
+    public void setPaused(boolean pauses) {
+        isPaused = pauses;
+    }
+
+    public void soon(Fault fault, int node, long maxMicros) {
         long micros = scene.random().nextLong(maxMicros);
         scene.cluster().world().afterMicros(micros, scene.unlessFrozen(() -> strike(fault, node)));
     }
@@ -227,6 +233,9 @@ public final class Faults {
     }
 
     private void strike(Fault fault, int node) {
+        if (isPaused) {
+            return;
+        }
         Random random = scene.reseed(fault.name());
         List<Integer> victims = victims(node);
         if (random.nextInt(8) == 0) {
@@ -246,6 +255,9 @@ public final class Faults {
     }
 
     private void repeat(Fault fault, List<Integer> victims, int times) {
+        if (isPaused) {
+            return;
+        }
         long millis = scene.aboutMillis(150);
         hit(fault, victims, millis);
         if (times > 1) {

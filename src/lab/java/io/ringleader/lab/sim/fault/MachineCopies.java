@@ -21,6 +21,7 @@ final class MachineCopies {
             Fault.of("copy of a machine", MachineCopies::startCopy, GLOBAL)
                     .onlyIf(hit -> !hit.scene().has(Scene.SECOND_PROCESS))
                     .onlyIf(hit -> hit.cluster().ring().has(hit.node())
+                            && !hit.cluster().isSwitching()
                             && hit.scene().atlas().isWhole(hit.node())),
             REVERTED);
 
@@ -45,7 +46,9 @@ final class MachineCopies {
 
     /** Keeps a snapshot of the machine. A machine keeps its first snapshot and a few of its latest snapshots. */
     static void takeSnapshot(Scene scene, int node) {
-        if (scene.atlas().isWhole(node) && !scene.cluster().rafts(node).isEmpty()) {
+        if (scene.atlas().isWhole(node)
+                && !scene.cluster().isSwitching()
+                && !scene.cluster().rafts(node).isEmpty()) {
             List<MachineSnapshot> kept = snapshotsOf(scene, node);
             if (kept.size() == SNAPSHOTS_MAX) {
                 kept.remove(1);
@@ -77,6 +80,7 @@ final class MachineCopies {
         SimCluster cluster = hit.cluster();
         int node = hit.node();
         if (cluster.nodes().contains(node)
+                && snapshot.repartitions() == cluster.repartitions()
                 && cluster.member(node).equals(snapshot.machine())
                 && cluster.nodes().stream()
                         .allMatch(other -> other == node || snapshot.isOlderThanMarkOn(cluster.disk(other)))

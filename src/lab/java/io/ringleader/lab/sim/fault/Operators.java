@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Operators who change the nodes of the cluster while clients use it. They follow the documentation: they start the new
@@ -234,6 +235,23 @@ public final class Operators {
         cluster.nodes().stream()
                 .filter(node -> cluster.isUnaware(node) && !cluster.ring().has(node))
                 .forEach(cluster::putAway);
+    }
+
+    /**
+     * Does what {@code repartition} advises: renews the files, and gives each node without the new partitions an empty
+     * directory. Machines outside the ring are emptied and put away.
+     */
+    public void followRepartition() {
+        RingRecord ring = cluster.ring();
+        distribute(ring);
+        for (int node : Stream.concat(cluster.nodes().stream(), cluster.spares().stream())
+                .toList()) {
+            if (cluster.isBehind(node)) {
+                cluster.putAway(node);
+                empty(node);
+            }
+        }
+        useMembers();
     }
 
     /** Puts every machine of the newest ring into use and starts its node. Skips machines that are in use already. */

@@ -29,7 +29,7 @@ final class OtherConfiguration {
         int node = hit.node();
         Kind kind = Kind.values()[scene.random().nextInt(Kind.values().length)];
         SimCluster cluster = scene.cluster();
-        if (kind == Kind.PARTITIONS && cluster.options().writesIdentity) {
+        if (kind == Kind.PARTITIONS && (cluster.options().writesIdentity || cluster.isSwitching())) {
             return; // the start changes the disk before the node reads its configuration
         }
         cluster.note("another configuration for " + node + ": " + kind);
@@ -48,7 +48,7 @@ final class OtherConfiguration {
 
     private static ClusterConfig drawn(Scene scene, ClusterConfig right, Kind kind) {
         Consumer<ClusterOptions> change = switch (kind) {
-            case PARTITIONS -> options -> options.partitions++;
+            case PARTITIONS -> options -> options.partitions = wrongPartitions(scene.cluster());
             case AGREEMENT -> options -> options.frameMaxBytes += 1 << 10;
             case OWN_BUSINESS ->
                 options -> {
@@ -63,6 +63,11 @@ final class OtherConfiguration {
                 };
         };
         return scene.cluster().file(right.ringRecord(), change);
+    }
+
+    /** Returns a number that the cluster has never had, but that a valid file can have. */
+    private static int wrongPartitions(SimCluster cluster) {
+        return cluster.ring().partitions() + Math.max(1, cluster.ring().firstPartitions());
     }
 
     private static void correct(Scene scene, int node) {

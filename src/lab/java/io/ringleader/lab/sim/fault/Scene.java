@@ -96,6 +96,13 @@ public final class Scene {
         record(new Hit(this, Fault.of(name, hit -> {}), 0, List.of(), 0, 0));
     }
 
+    /** Records that all nodes are disturbed while the work runs. */
+    public void disturbDuring(String name, Runnable work) {
+        begin(new Hit(this, Fault.of(name, hit -> {}), 0, List.of(), 0, Hit.FOREVER), name, List.of(), () -> {});
+        work.run();
+        heal(trouble -> trouble.state.equals(name));
+    }
+
     private void end(Trouble trouble) {
         if (active.remove(trouble)) {
             trouble.endedMillis = cluster.nowMillis();

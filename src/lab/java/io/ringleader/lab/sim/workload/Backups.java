@@ -184,7 +184,7 @@ final class Backups extends PausingClients<SimCluster> {
         return new Hold(
                 millis,
                 IntStream.range(0, cluster.config().partitions())
-                        .mapToObj(ages::begin)
+                        .mapToObj(partition -> ages.begin(() -> partition))
                         .toList());
     }
 

@@ -115,7 +115,7 @@ final class Lifetimes extends PausingClients<SimCluster> {
         if (way == Way.NAME && random.nextInt(3) == 0) {
             seconds = pick(random, 2_592_001, 7_776_000, NAME_MAX_SECONDS);
         }
-        Life life = new Life(key, way, seconds, ages.begin(cluster.partitionOf(key)));
+        Life life = new Life(key, way, seconds, ages.begin(() -> cluster.partitionOf(key)));
         List<String> answers = new ArrayList<>();
         List<String> commands = way.commands(key, seconds, random);
         for (String command : commands) {

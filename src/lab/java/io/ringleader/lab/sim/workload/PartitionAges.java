@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 
 /**
  * Measures how much time has passed in a partition since a given moment. The time of a partition decides when its items
@@ -27,7 +28,9 @@ final class PartitionAges {
 
     /** How much time has passed in a partition since a given moment, in ms. */
     static final class Age {
-        final int partition;
+        /** A repartition changes the partition of a key. */
+        private final IntSupplier partition;
+
         private double least;
         private double most;
         /**
@@ -37,7 +40,7 @@ final class PartitionAges {
          */
         private double stamped;
 
-        private Age(int partition) {
+        private Age(IntSupplier partition) {
             this.partition = partition;
         }
 
@@ -67,9 +70,6 @@ final class PartitionAges {
         this.scene = scene;
         this.cluster = scene.cluster();
         lookedMillis = nowMillis();
-        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
-            awake.put(partition, Map.of());
-        }
         lookAgain();
     }
 
@@ -93,7 +93,7 @@ final class PartitionAges {
     }
 
     /** Returns a new age, which begins at 0 now. */
-    Age begin(int partition) {
+    Age begin(IntSupplier partition) {
         look();
         Age age = new Age(partition);
         ages.add(age);
@@ -128,18 +128,24 @@ final class PartitionAges {
         double most = fastest + cluster.jumpedMillis() - jumpedMillis;
         jumpedMillis = cluster.jumpedMillis();
         ages.forEach(age -> age.most += most);
-        for (int partition : awake.keySet()) {
+        for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             look(partition, passed);
         }
     }
 
+    /** The time of a closed partition stands still. */
+    private boolean isClosed(int node, int partition) {
+        return cluster.probe(node).store().stores().stream()
+                .anyMatch(store -> store.partition() == partition && store.isClosed());
+    }
+
     private void look(int partition, double passed) {
-        Map<Integer, Raft> before = awake.get(partition);
+        Map<Integer, Raft> before = awake.getOrDefault(partition, Map.of());
         Map<Integer, Raft> now = new HashMap<>();
         for (int node : cluster.nodes()) {
             Raft replica = cluster.rafts(node).get(partition);
             boolean hangs = cluster.isStalled(node, "store") && cluster.isStalled(node, "raft");
-            if (replica != null && cluster.isAwake(node) && !hangs) {
+            if (replica != null && cluster.isAwake(node) && !hangs && !isClosed(node, partition)) {
                 now.put(node, replica);
             }
         }
@@ -164,7 +170,7 @@ final class PartitionAges {
                         .min()
                         .orElse(0);
         for (Age age : ages) {
-            if (age.partition == partition) {
+            if (age.partition.getAsInt() == partition) {
                 age.least += passed * slowest;
                 age.stamped = Math.max(age.stamped, age.least - STAMP_MILLIS);
                 age.least = isNew ? age.stamped : age.least;

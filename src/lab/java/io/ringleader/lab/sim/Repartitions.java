@@ -1,0 +1,185 @@
+package io.ringleader.lab.sim;
+
+import static io.ringleader.lab.sim.Draws.pick;
+
+import io.ringleader.cli.client.Members;
+import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.repartition.Repartition;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.fault.Fault;
+import io.ringleader.lab.sim.fault.Faults;
+import io.ringleader.lab.sim.fault.Scene;
+import io.ringleader.store.command.Closure;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * An operator who runs the real {@code repartition} in a storm. Faults hit the first commands, or the operator kills them. Then
+ * the storm pauses, and repeating the command must finish the work. The clients continue all the time.
+ */
+final class Repartitions {
+    private static final int ONE_IN = 16;
+    private static final int STEPS = 4;
+    private static final long PATIENCE_MILLIS = 600_000;
+    private static final int IMPATIENT_MILLIS = 2_000;
+
+    /** Even without new faults, a command may fail: replicas may still move, or a node may find old damage. */
+    private static final int CALM_COMMANDS = 6;
+
+    private static final Fault KILLED = Faults.named("process killed");
+    private static final List<Fault> AIMED = Stream.of(
+                    "process killed", "restart", "power loss", "power loss at a write or in recovery", "full disk")
+            .map(Faults::named)
+            .toList();
+
+    private final Scene scene;
+    private final SimCluster cluster;
+    private final Faults faults;
+    private final Random random;
+    private final Coverage coverage;
+    private final Set<Integer> without = new TreeSet<>();
+    private Closure target;
+    private String lastError = "";
+
+    Repartitions(Scene scene, Faults faults, Random random, Coverage coverage) {
+        this.scene = scene;
+        this.faults = faults;
+        this.random = random;
+        this.coverage = coverage;
+        cluster = scene.cluster();
+    }
+
+    /** Draws the factor of each repartition of a storm. This changes no other draw of the seed. */
+    static List<Integer> drawFactors(long seed) {
+        Random random = new Random(new SplittableRandom(~seed).nextLong());
+        return random.nextInt(ONE_IN) > 0
+                ? List.of()
+                : pick(random, List.of(2), List.of(2), List.of(3), List.of(1), List.of(2, 2), List.of(1, 2));
+    }
+
+    /** @param factor 1 only switches partition keys on */
+    void run(int factor) {
+        RingRecord before = cluster.ring();
+        target = new Closure(factor * before.partitions(), factor == 1 || random.nextInt(3) == 0);
+        scene.disturbDuring("repartition", () -> {
+            for (int times = pick(random, 0, 1, 1, 2, 3); times > 0; times--) {
+                runAmidFaults();
+            }
+            calmDown();
+            if (random.nextBoolean()) {
+                finishWithout(Draws.some(random, cluster.ring().nodeIds(), 1).get(0));
+            }
+            finish();
+            scene.operators().followRepartition();
+        });
+        faults.setPaused(false);
+        if (cluster.ring().partitions() != target.partitions()) {
+            throw cluster.failure("A repartition has another result: " + cluster.ring());
+        } else if (before.partitioningMistake(cluster.ring()).isPresent()) {
+            coverage.saw(before.firstPartitions() == 0 ? Sight.REPARTITIONED : Sight.REPARTITIONED_AGAIN);
+        }
+        if (cluster.ring().hasPartitionKeys() && !before.hasPartitionKeys()) {
+            coverage.saw(Sight.PARTITION_KEYS_ADDED);
+        }
+    }
+
+    /** The command refuses most clusters with faults. So the storm usually pauses until one of the steps begins. */
+    private void runAmidFaults() {
+        if (random.nextInt(4) > 0) {
+            calmDown();
+        }
+        Terminal terminal = new Terminal(cluster, IMPATIENT_MILLIS);
+        int[] stepsLeft = {random.nextInt(STEPS)};
+        boolean hasFinished = command(terminal, line -> {
+            if (stepsLeft[0]-- == 0) {
+                interrupt(terminal);
+            }
+        });
+        if (!hasFinished && stepsLeft[0] < 0) {
+            coverage.saw(Sight.REPARTITION_INTERRUPTED);
+        }
+        cluster.runMillis(pick(random, 0, 0, 100, 1_000));
+    }
+
+    private void interrupt(Terminal terminal) {
+        int maxMillis = pick(random, 5, 20, 100);
+        faults.setPaused(false);
+        for (Fault fault : Draws.some(random, AIMED, pick(random, 0, 1, 1, 2))) {
+            faults.soon(fault, cluster.anyNode(random), maxMillis * 1_000L);
+        }
+        terminal.killAfter(pick(random, 1 + random.nextInt(maxMillis), IMPATIENT_MILLIS));
+    }
+
+    private void calmDown() {
+        faults.setPaused(true);
+        scene.heal(trouble -> !trouble.nodes.isEmpty());
+        cluster.heal();
+        cluster.nodes().forEach(scene::start);
+    }
+
+    /** The node returns after the repartition with its old files, and clients reach it. */
+    private void finishWithout(int node) {
+        if (cluster.ring().replicas() >= 3
+                && cluster.isUp(node)
+                && scene.atlas().mayDamage(node)) {
+            faults.strikeForEver(KILLED, List.of(node));
+            without.add(node);
+            if (command(new Terminal(cluster, 2L * IMPATIENT_MILLIS), line -> {}) && cluster.isBehind(node)) {
+                coverage.saw(Sight.REPARTITIONED_WITHOUT);
+            }
+            without.clear();
+            calmDown();
+            cluster.runMillis(pick(random, 0, 1_500));
+        }
+    }
+
+    private void finish() {
+        for (int tries = 1; !command(new Terminal(cluster, PATIENCE_MILLIS), line -> {}); tries++) {
+            if (tries == CALM_COMMANDS) {
+                throw cluster.failure("Repeating a repartition does not finish it: " + lastError);
+            }
+            followAdvice();
+            cluster.runMillis(1_000L * tries + cluster.options().slowWorkMillis());
+        }
+        without.clear();
+    }
+
+    private void followAdvice() {
+        if (lastError.contains("partition keys would move the key")) {
+            target = new Closure(target.partitions(), false);
+        }
+        cluster.nodes().stream()
+                .filter(node -> lastError.startsWith("node " + node + " has not joined"))
+                .forEach(without::add);
+    }
+
+    /** Returns whether the command has finished. Its file has the true addresses, even if the ring does not have them yet. */
+    private boolean command(Terminal terminal, Consumer<String> onStep) {
+        RingRecord ring = cluster.ring();
+        ClusterConfig file = cluster.file(ring.withNodes(
+                ring.replicas(), ring.nodeIds().stream().map(cluster::member).toList()));
+        cluster.note("repartition to " + target + " without " + without);
+        Repartition repartition =
+                new Repartition(Members.of(file, terminal), file.peerSecret(), target, without, line -> {
+                    cluster.note("repartition: " + line);
+                    onStep.accept(line);
+                });
+        try {
+            repartition.plan();
+            cluster.note("repartition has finished, and misses "
+                    + repartition.carryOut().missed());
+            return true;
+        } catch (CommandFailedException | InterruptedException | Terminal.Killed e) {
+            lastError = Optional.ofNullable(e.getMessage()).orElse("it is killed");
+            cluster.note("repartition fails: " + lastError);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.ringleader.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.Terminal;
+import io.ringleader.node.repartition.StockedCluster;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What {@code status} says about real nodes during and after a repartition. */
+class RepartitionAdviceTest {
+    private static final String COMMAND = "ringleader repartition --config shop.toml --partitions 8";
+
+    private final StockedCluster cluster = new StockedCluster(3, 3);
+    private final RingRecord file = cluster.ring();
+
+    private String status(boolean isWell) throws InterruptedException {
+        cluster.runMillis(2_000);
+        List<NodeTarget> nodes = NodeTarget.of(file, new Terminal(cluster, 60_000));
+        ClusterReport report =
+                new ClusterReport(NodeTarget.askCluster(nodes, Optional.empty(), 2_000), Optional.of(file));
+        StringWriter text = new StringWriter();
+        report.print(new PrintWriter(text), Optional.empty(), "shop.toml");
+        assertThat(report.isWell()).as(text.toString()).isEqualTo(isWell);
+        return text.toString();
+    }
+
+    @Test
+    void aClosedClusterGetsTheCommandThatFinishes() throws InterruptedException {
+        cluster.repartitionUntil(StockedCluster.CUT);
+        assertThat(status(false)).contains("UNFINISHED, so clients get errors", COMMAND);
+    }
+
+    @Test
+    void nodesThatHaveNotSwitchedAreNamed() throws InterruptedException {
+        cluster.repartitionUntil(StockedCluster.SWITCH);
+        cluster.repartition(1);
+        assertThat(status(false)).contains("nodes [1] serve nothing", COMMAND).doesNotContain("before-ring", "recover");
+    }
+
+    @Test
+    void theOldFilesAreNamedWhenAllNodesHaveSwitched() throws InterruptedException {
+        cluster.repartition();
+        assertThat(status(true))
+                .contains("Nodes [1, 2, 3] keep their files", "before-ring-")
+                .doesNotContain("UNFINISHED");
+    }
+}

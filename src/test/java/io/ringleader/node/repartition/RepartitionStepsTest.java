@@ -1,0 +1,165 @@
+package io.ringleader.node.repartition;
+
+import static io.ringleader.node.repartition.StockedCluster.CLOSE;
+import static io.ringleader.node.repartition.StockedCluster.CUT;
+import static io.ringleader.node.repartition.StockedCluster.DRAIN;
+import static io.ringleader.node.repartition.StockedCluster.SWITCH;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringleader.cli.repartition.Repartition;
+import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.SimProxy;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.ring.Ring;
+import io.ringleader.store.command.Closure;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Items survive a repartition with their cas ids, whatever happens during its steps. */
+class RepartitionStepsTest {
+    @ParameterizedTest
+    @CsvSource({"1, 1", "3, 1", "6, 1", "3, 3"})
+    void itemsSurviveTwoRepartitions(int nodes, int replicas) throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(nodes, replicas);
+        cluster.repartition();
+        assertThat(cluster.repartition(new Closure(16, true)).ring().hasPartitionKeys())
+                .isTrue();
+        cluster.requireHealth(16);
+    }
+
+    @Test
+    void childrenMoveToTheirPlacesInTheNewRing() throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(7, 3);
+        Ring before = cluster.ring().ring();
+        Ring after = cluster.repartition().ring().ring();
+        assertThat(IntStream.range(0, 8))
+                .anyMatch(child -> !before.replicas(child / 2).containsAll(after.replicas(child)));
+        cluster.requireHealth(8);
+    }
+
+    @Test
+    void aLateKeyWithBracesKeepsPartitionKeysOff() throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        String key = cluster.strayKey();
+        cluster.before(CLOSE, () -> cluster.set(1, key, "late"));
+        assertThat(cluster.repartition(new Closure(8, true)).ring().hasPartitionKeys())
+                .isFalse();
+        assertThat(cluster.client(2).ask("get " + key)).contains("late");
+        cluster.requireHealth(8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DRAIN, SWITCH})
+    void theFirstClosureDecidesBetweenTwoCommands(String step) throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        cluster.before(CLOSE, () -> cluster.repartitionUntil(step));
+        assertThat(cluster.repartition(new Closure(12, false)).ring().partitions())
+                .isEqualTo(8);
+        cluster.requireHealth(8);
+    }
+
+    @Test
+    void anOvertakenCommandDoesNotCloseTheNewPartitions() throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        Repartition slow =
+                cluster.command(new Closure(16, false), cluster.config().peerSecret());
+        slow.plan();
+        cluster.repartition();
+        assertThatThrownBy(slow::carryOut).hasMessageContaining("it has other partitions by now");
+        cluster.requireHealth(8);
+    }
+
+    @Test
+    void aCutThatFillsTheDiskCanBeRepeated() throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        MemoryDisk disk = cluster.disk(2);
+        cluster.before(CUT, () -> disk.faults().setCapacityBytes(disk.usedBytes() + 1_000));
+        assertThatThrownBy(cluster::repartition).hasMessageContaining("node 2: it cannot write its files");
+        assertThat(disk.paths()).noneMatch(path -> path.startsWith("next/"));
+        disk.faults().setCapacityBytes(Long.MAX_VALUE);
+        cluster.repartition();
+        cluster.requireHealth(8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {CLOSE, DRAIN, CUT, SWITCH})
+    void theMajorityFinishesWithoutADeadNode(String step) throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        cluster.before(step, () -> cluster.crash(1));
+        assertThatThrownBy(cluster::repartition).hasMessageContaining("--without 1");
+        assertThat(cluster.repartition(1).ring().partitions()).isEqualTo(8);
+        cluster.requireService(cluster.client(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {CLOSE, CUT})
+    void aNodeThatHasMissedTheCutServesOnlyAfterItWasEmptied(String step) throws InterruptedException {
+        StockedCluster cluster = withReturnedNode(step);
+        assertThat(cluster.client(1).ask("get key0")).startsWith("SERVER_ERROR");
+        assertThat(cluster.client(1).ask(TextClient.set("key0", 0, "x"))).startsWith("SERVER_ERROR");
+        assertThat(cluster.repartition().missed()).containsExactly(1);
+        cluster.replace(1);
+        cluster.requireHealth(8);
+    }
+
+    @Test
+    void aNodeThatHasMissedOnlyTheSwitchKeepsItsReplicas() throws InterruptedException {
+        StockedCluster cluster = withReturnedNode(SWITCH);
+        assertThat(cluster.repartition().missed()).isEmpty();
+        cluster.requireHealth(8);
+    }
+
+    @Test
+    void aNodeWithTheOldPartitionsDisturbsNoProxy() throws InterruptedException {
+        StockedCluster cluster = withReturnedNode(CLOSE);
+        SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
+        cluster.kill(1);
+        cluster.start(1);
+        cluster.runMillis(3_000);
+        cluster.requireService(proxy.client());
+    }
+
+    /** Node 1 dies before this step, and returns when the other nodes have finished. */
+    private static StockedCluster withReturnedNode(String step) throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        cluster.repartitionUntil(step);
+        cluster.crash(1);
+        cluster.repartition(1);
+        cluster.start(1);
+        return cluster;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DRAIN, SWITCH})
+    void aClosedClusterRefillsAnEmptyNode(String step) throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        cluster.repartitionUntil(step);
+        cluster.replace(1);
+        assertThat(cluster.repartition().missed()).isEmpty();
+        cluster.requireHealth(8);
+    }
+
+    @Test
+    void aProxyNamesTheOutageAndEndsAfterIt() throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
+        cluster.repartitionUntil(DRAIN);
+        assertThat(proxy.client().ask("get key0"))
+                .isEqualTo("SERVER_ERROR not read: the cluster is being repartitioned");
+        for (String write :
+                List.of("delete key0", TextClient.transaction("delete key0\r\ndelete key1\r\ndelete key2\r\n"))) {
+            assertThat(proxy.client().ask(write))
+                    .startsWith("SERVER_ERROR not applied")
+                    .endsWith("the cluster is being repartitioned");
+        }
+        cluster.repartition();
+        cluster.runUntil(() -> proxy.exitReason().isPresent(), 3_000, "the proxy ends");
+        assertThat(proxy.exitReason().orElseThrow()).contains("the cluster was repartitioned");
+        cluster.requireService(new SimProxy(cluster, 2).awaitReady().client());
+    }
+}

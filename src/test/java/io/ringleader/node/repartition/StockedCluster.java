@@ -1,0 +1,113 @@
+package io.ringleader.node.repartition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringleader.cli.client.Members;
+import io.ringleader.cli.repartition.Repartition;
+import io.ringleader.config.Schema;
+import io.ringleader.lab.sim.Terminal;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.OneThreadCluster;
+import io.ringleader.store.command.Closure;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A cluster with four partitions and some items, on which a test runs the real command. */
+public final class StockedCluster extends OneThreadCluster {
+    // The lines with which the command announces its steps begin with these words.
+    public static final String CLOSE = "Closing";
+    public static final String DRAIN = "Waiting";
+    public static final String CUT = "Cutting";
+    public static final String SWITCH = "Starting";
+
+    static final Closure EIGHT = new Closure(8, false);
+
+    private static final int ITEMS = 24;
+    private static final String GET_ALL =
+            IntStream.range(0, ITEMS).mapToObj(i -> " key" + i).collect(Collectors.joining("", "gets", ""));
+
+    private final String items;
+    private final Map<String, Runnable> events = new HashMap<>();
+
+    public StockedCluster(int nodes, int replicas) {
+        super(1, options -> {
+            options.nodes = nodes;
+            options.replicas = replicas;
+            options.spares = 1;
+            options.peerSecret = Optional.of("a secret of all nodes");
+            options.settings = options.settings.with(Schema.ALLOW_PROXIES, true);
+        });
+        start().awaitLeaders().awaitVoters();
+        setKeys(client(1), ITEMS, i -> "value" + i);
+        items = client(1).ask(GET_ALL);
+    }
+
+    /** Lets the event happen once, when a command is about to order this step. */
+    public void before(String step, Runnable event) {
+        events.put(step, event);
+    }
+
+    Repartition command(Closure target, Optional<String> secret, Integer... without) {
+        return new Repartition(
+                Members.of(file(ring()), new Terminal(this, 600_000)),
+                secret,
+                target,
+                Set.of(without),
+                line -> Optional.ofNullable(events.remove(line.split(" ", 2)[0]))
+                        .ifPresent(Runnable::run));
+    }
+
+    Repartition.Outcome repartition(Closure target, Integer... without) throws InterruptedException {
+        Repartition command = command(target, config().peerSecret(), without);
+        command.plan();
+        return command.carryOut();
+    }
+
+    public Repartition.Outcome repartition(Integer... without) throws InterruptedException {
+        return repartition(EIGHT, without);
+    }
+
+    /** Runs the command, and kills it before this step. */
+    public void repartitionUntil(String step) {
+        before(step, () -> {
+            throw new Terminal.Killed();
+        });
+        assertThatThrownBy(() -> repartition()).isInstanceOf(Terminal.Killed.class);
+    }
+
+    /** Returns a key that partition keys would move from partition 0 to partition 1. */
+    String strayKey() {
+        return IntStream.range(0, 100)
+                .mapToObj(i -> "{" + keyOf(1, 0) + "}" + i)
+                .filter(key -> partitionOf(key) == 0)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Requires that the client finds all items with their cas ids, and can write. */
+    void requireService(TextClient client) {
+        assertThat(client.ask(GET_ALL)).isEqualTo(items);
+        assertThat(client.ask(TextClient.set("other", 0, "x"))).isEqualTo("STORED");
+    }
+
+    /** Requires that all nodes serve with this many partitions, and that all replicas get to their places. */
+    void requireHealth(int partitions) {
+        awaitPlacement();
+        assertThat(ring().partitions()).isEqualTo(partitions);
+        nodes().forEach(node -> requireService(client(node)));
+        awaitEqualReplicas();
+    }
+
+    /** Starts the node with an empty directory, and with a file that has the ring in force. */
+    void replace(int node) {
+        crash(node);
+        wipe(node);
+        configure(node, file(ring()));
+        start(node);
+    }
+}
