@@ -43,6 +43,11 @@ final class Memcached extends Candidate {
     @Override
     void start(Path directory) throws IOException {
         servers.add(local(port));
+        launch(directory.resolve("memcached.log"), command());
+        await("it answers", () -> !ask(servers.get(0), "version", "VERSION").isEmpty());
+    }
+
+    String[] command() {
         List<String> command = new ArrayList<>(List.of(
                 "memcached",
                 "-u",
@@ -58,7 +63,6 @@ final class Memcached extends Candidate {
         if (!evicts) {
             command.add("-M");
         }
-        launch(directory.resolve("memcached.log"), command.toArray(String[]::new));
-        await("it answers", () -> !ask(servers.get(0), "version", "VERSION").isEmpty());
+        return command.toArray(String[]::new);
     }
 }

@@ -134,10 +134,4 @@ final class ProxiedCluster extends ZonedCluster {
                 "-f",
                 Files.writeString(log.resolveSibling("haproxy.cfg"), text).toString());
     }
-
-    /** Returns the most resident memory that the first proxy has had since its start. */
-    double peakMiB() throws IOException {
-        String status = Files.readString(Path.of("/proc/" + pids().get(NODES) + "/status"));
-        return Long.parseLong(status.replaceFirst("(?s).*VmHWM:\\s*(\\d+) kB.*", "$1")) / 1024.0;
-    }
 }

@@ -8,14 +8,16 @@ import io.ringleader.lab.bench.LoadGenerator;
 import io.ringleader.lab.bench.ServerCpu;
 import io.ringleader.lab.compare.Figures.Row;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * Measures three nodes behind one proxy, without a proxy, behind HAProxy, and behind 20 proxies. These rows have a table
- * of their own.
+ * Measures three nodes behind one proxy, without a proxy, behind HAProxy, and behind 20 proxies. Beside them is
+ * memcached behind twemproxy. Each system starts its three servers first, and then its proxies. These rows have a table of their own.
  */
 final class ThroughProxies {
     private static final String PREFIX = "proxy: ";
@@ -27,11 +29,12 @@ final class ThroughProxies {
             this(clients, getRatio, rate, valueMaxBytes, false);
         }
 
-        boolean suits(ZonedCluster system) {
+        boolean suits(Candidate system) {
             if (system instanceof ProxiedCluster proxied) {
                 return !usesUnixSocket || proxied.socket != null;
             }
-            return !usesUnixSocket && !equals(LARGE); // the large values only measure the memory of a proxy
+            // The large values only measure the memory of a proxy.
+            return !usesUnixSocket && (system instanceof Twemproxy || !equals(LARGE));
         }
     }
 
@@ -62,11 +65,12 @@ final class ThroughProxies {
     static final List<Row> ROWS = LINES.stream().map(Line::row).toList();
 
     private final Figures figures = new Figures();
-    private final List<ZonedCluster> systems = new ArrayList<>(List.of(
+    private final List<Candidate> systems = new ArrayList<>(List.of(
             ProxiedCluster.withProxies(1),
             new ZonedCluster("Ringleader, no proxy", Mode.INDEX, Ringleader.PROGRAM),
             ProxiedCluster.withHaproxy(),
-            ProxiedCluster.withProxies(20)));
+            ProxiedCluster.withProxies(20),
+            new Twemproxy()));
     private final List<Line> lines;
     private final double seconds;
     private final Turns turns;
@@ -82,7 +86,7 @@ final class ThroughProxies {
     boolean run(int rounds) throws IOException, InterruptedException {
         boolean isAnyMissing = systems.removeIf(system -> !system.isInstalled());
         try {
-            for (ZonedCluster system : systems) {
+            for (Candidate system : systems) {
                 turns.start(system);
                 ReadModes.load(system.storing(KEYS, Load.VALUE_BYTES, true));
                 List<Traffic> warming = Stream.of(SETS, GETS, UNIX_MIX)
@@ -107,7 +111,7 @@ final class ThroughProxies {
     private void measureInTurn(List<Traffic> loads, int rounds)
             throws IOException, InterruptedException, BenchException {
         for (int round = 1; round <= rounds; round++) {
-            for (ZonedCluster system : Turns.order(systems, round)) {
+            for (Candidate system : Turns.order(systems, round)) {
                 for (Traffic traffic : loads) {
                     if (traffic.suits(system)) {
                         add(system, traffic, round, turns.measure(system, () -> measure(system, traffic)));
@@ -117,9 +121,8 @@ final class ThroughProxies {
         }
     }
 
-    private Turn measure(ZonedCluster system, Traffic traffic)
-            throws IOException, InterruptedException, BenchException {
-        ServerCpu nodes = new ServerCpu(system.nodePids());
+    private Turn measure(Candidate system, Traffic traffic) throws IOException, InterruptedException, BenchException {
+        ServerCpu nodes = new ServerCpu(system.pids().subList(0, ZonedCluster.NODES));
         BenchResult result = ReadModes.load(options(system, traffic, seconds), new LoadGenerator.Observer() {
             @Override
             public void counting() {
@@ -131,8 +134,14 @@ final class ThroughProxies {
                 nodes.end();
             }
         });
-        double peakMiB = system instanceof ProxiedCluster proxied ? proxied.peakMiB() : 0;
+        double peakMiB = traffic.equals(LARGE) ? peakMiB(system) : 0;
         return new Turn(result.perSecond(), nodes.seconds() * 1e6 / (result.perSecond() * seconds), peakMiB);
+    }
+
+    /** Returns the most resident memory that the first proxy has had since its start. */
+    private static double peakMiB(Candidate system) throws IOException {
+        String status = Files.readString(Path.of("/proc/" + system.pids().get(ZonedCluster.NODES) + "/status"));
+        return Long.parseLong(status.replaceFirst("(?s).*VmHWM:\\s*(\\d+) kB.*", "$1")) / 1024.0;
     }
 
     private void add(Candidate system, Traffic traffic, int round, Turn turn) {
@@ -145,7 +154,7 @@ final class ThroughProxies {
         }
     }
 
-    private static BenchOptions options(ZonedCluster system, Traffic traffic, double forSeconds) {
+    private static BenchOptions options(Candidate system, Traffic traffic, double forSeconds) {
         return new BenchOptions.Builder(
                         system.protocol,
                         traffic.usesUnixSocket ? List.of(((ProxiedCluster) system).socket) : system.servers)
@@ -168,6 +177,8 @@ final class ThroughProxies {
         List<Table.Column> columns = new ArrayList<>(List.of(new Table.Column("", false, ThroughProxies::title)));
         systems.forEach(
                 system -> columns.add(new Table.Column(system.name, true, row -> figures.cell(row, system.name))));
-        return Table.render(figures.rows(), columns) + Summary.origin(systems, command) + turns.remarks();
+        List<Candidate> programs = new ArrayList<>(systems);
+        programs.add(new Memcached(0)); // only for its version
+        return Table.render(figures.rows(), columns) + Summary.origin(programs, command) + turns.remarks();
     }
 }

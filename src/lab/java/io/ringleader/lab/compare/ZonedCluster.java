@@ -86,10 +86,6 @@ class ZonedCluster extends Candidate {
         });
     }
 
-    List<Long> nodePids() {
-        return pids().subList(0, NODES);
-    }
-
     /** Kills the node with the highest id. Only with delayed links. */
     void killNode() throws IOException, InterruptedException {
         delays.refuseLast();
