@@ -74,7 +74,7 @@ class OtherReleaseIT {
         Files.move(kept.resolve("data"), node.data);
         cluster.start();
         if (release.hasOlderProtocol()) {
-            node.awaitLog("All nodes run release");
+            node.awaitLog("Older releases cannot join");
         }
         Processes.Ended backup = processes.ringleader(
                 "backup", "--data", node.data + "/trash", "--before-flush", "--out", kept + "/before.backup");

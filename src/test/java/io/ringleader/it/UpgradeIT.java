@@ -159,6 +159,7 @@ class UpgradeIT {
         ProcessProxy proxy = new ProcessProxy(processes, before, cluster.clientAddresses());
         cluster.start();
         cluster.node(1).awaitLog("All nodes run");
+        assertThat(cluster.node(1).log()).as("the log of a new cluster").doesNotContain("Older releases");
         proxy.awaitReady();
         String sets = cluster.keyOfEachPartition("hot").values().stream()
                 .limit(2)
