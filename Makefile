@@ -115,7 +115,7 @@ $(LIBRARY)-javadoc.jar: pom.xml $(wildcard src/main/java/io/ringleader/raft/* sr
 
 install: ## Put ringleader-raft, and ringleader for a cluster inside your tests, into the local Maven repository: "mvn install" without tests
 	$(MVN) -Dmaven.test.skip=true install
-	@echo "Installed. src/main/java/io/ringleader/raft/README.md says how to use Raft, and docs/clients.md how to test with a cluster."
+	@echo "Installed. src/main/java/io/ringleader/raft/README.md says how to use Raft, and docs/libraries.md how to test with a cluster."
 
 example: PORT = 7101
 example: build ## Run a replicated counter on that jar as three processes, until Ctrl-C (PORT=7101)

@@ -15,7 +15,7 @@ root=$out/ringleader-$version
 mkdir -p "$root/bin" "$root/lib" "$root/share/bash-completion/completions"
 cp bin/ringleader "$root/bin/"
 cp "$jar" "$root/lib/ringleader.jar"
-cp -r LICENSE README.md CHANGELOG.md docs "$root/"
+cp -r LICENSE README.md CHANGELOG.md SECURITY.md docs "$root/"
 # Links to the sources become plain text, because the packages lack most of these files.
 sed -i -z -E 's#\[([^][]*)\]\((\.\./)?(src/|jepsen/|deploy/|CONTRIBUTING)[^)]*\)#\1#g' "$root"/*.md "$root"/docs/*.md
 cp src/main/resources/META-INF/licenses/libraries.txt "$root/LICENSE-libraries"

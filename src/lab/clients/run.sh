@@ -3,7 +3,7 @@
 # Then restarts, kills, pauses and cuts off nodes, and restarts the proxy, while the libraries work. Prints a table for each round,
 # for the lock libraries, and for the recipes of the frameworks.
 #   --rounds=regex   only these rounds; failover/run.py --help has more options
-#   --write    also puts the verdicts under faults into docs/clients.md
+#   --write    also puts the verdicts under faults into docs/libraries.md
 # ONLY=regex: only the faults, and only for clients whose names match. ONLY=locks: only the lock libraries.
 # ONLY=caches: Django, Laravel, Rails and Symfony overfill a cluster that evicts. ONLY=hit-rate: compares the hit rate with memcached's.
 # What is missing is installed if that is possible (apt-get as root, npm, current.sh); what cannot be is said so in the table.

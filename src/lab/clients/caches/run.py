@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs the recipes of docs/clients.md: four frameworks write ten times as many pages as a cluster of 20 MiB holds.
+"""Runs the recipes of docs/libraries.md: four frameworks write ten times as many pages as a cluster of 20 MiB holds.
 
 Beside the pages, they keep sessions, locks and rate limits. Meanwhile each of them clears its cache, a backup is made, and a node
 is killed with SIGKILL and started again. The exit code is 1 if a site gets an error, if a session, lock or limit is lost or is

@@ -4,7 +4,7 @@ import textwrap
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-PAGE = HERE.parents[3] / "docs/clients.md"
+PAGE = HERE.parents[3] / "docs/libraries.md"
 
 
 def settings(file: str) -> str:
@@ -15,14 +15,14 @@ def settings(file: str) -> str:
 
 
 def recipes() -> dict[str, str]:
-    """Returns the blocks of code in docs/clients.md that the sites run, by the file name in the comment before each block."""
+    """Returns the blocks of code in docs/libraries.md that the sites run, by the file name in the comment before each block."""
     return dict(re.findall(r"<!-- recipe: (\S+) -->\n```\w*\n(.*?)^```$", PAGE.read_text(), re.DOTALL | re.MULTILINE))
 
 
 def write_settings() -> None:
     """Behind a comment that names a script stands a block of code: it becomes what the script has."""
     block = re.compile(r"(<!-- settings: (\S+) -->\n```\w*\n).*?^```$", re.DOTALL | re.MULTILINE)
-    for page in (PAGE.with_name("haproxy.md"), PAGE.with_name("locks.md")):
+    for page in (PAGE, PAGE.with_name("locks.md")):
         page.write_text(block.sub(lambda found: f"{found[1]}{settings(found[2])}\n```", page.read_text()))
 
 

@@ -10,7 +10,7 @@ class Round:
     front: str  # one of cluster.FRONT_ENDS
     settings: str  # "defaults", "timeout" or "recipe": the argument of each client's program
     faults: tuple[str, ...]  # methods of Faults
-    column: str = ""  # of the table in docs/clients.md
+    column: str = ""  # of the table in docs/libraries.md
 
     def takes(self, client: Client) -> bool:
         """A client that spins would starve all other processes, so it takes part only if no connection breaks."""

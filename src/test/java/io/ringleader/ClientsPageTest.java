@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that docs/clients.md, docs/haproxy.md and docs/locks.md recommend the settings that {@code make test-clients} tests. */
+/** Checks that docs/libraries.md and docs/locks.md recommend the settings that {@code make test-clients} tests. */
 class ClientsPageTest {
     private static final Path SCRIPTS = Path.of("src/lab/clients/failover");
     private static final Pattern BLOCK =
@@ -31,7 +31,7 @@ class ClientsPageTest {
 
     static Stream<Arguments> applications() throws IOException {
         return APPLICATION
-                .matcher(Files.readString(Path.of("docs/haproxy.md")))
+                .matcher(Files.readString(Path.of("docs/libraries.md")))
                 .results()
                 .map(row -> Arguments.of(row.group(1), row.group(2)));
     }
@@ -48,7 +48,7 @@ class ClientsPageTest {
 
     static Stream<Arguments> settings() throws IOException {
         return Pattern.compile("(?m)^\\| ([^|]+) \\|(.*)$")
-                .matcher(found(Files.readString(Path.of("docs/clients.md")), "failover: begin(.*)failover: end"))
+                .matcher(found(Files.readString(Path.of("docs/libraries.md")), "failover: begin(.*)failover: end"))
                 .results()
                 .flatMap(row ->
                         CODE.matcher(row.group(2)).results().map(code -> Arguments.of(row.group(1), code.group(1))));
@@ -68,7 +68,7 @@ class ClientsPageTest {
     @ParameterizedTest
     @CsvSource({"Django", "Laravel", "Rails", "Symfony"})
     void aRecipeHasTheSettingThatIsTriedUnderFaults(String framework) throws IOException {
-        String page = Files.readString(Path.of("docs/clients.md"));
+        String page = Files.readString(Path.of("docs/libraries.md"));
         assertThat(found(page, "### " + framework + "(.*?)\n##"))
                 .contains(found(page, "\n\\| " + framework + " .*?`(.*?)`"));
     }
@@ -112,7 +112,7 @@ class ClientsPageTest {
             Symfony | limits = new .*?'(.*?)'              | :QUJDR:5b1f                          | false
             """)
     void theRecipesEvictOnlyPages(String framework, String beginning, String rest, boolean isPage) throws IOException {
-        String page = Files.readString(Path.of("docs/clients.md"));
+        String page = Files.readString(Path.of("docs/libraries.md"));
         CachePrefixes cached = new CachePrefixes(quoted(page, "\nprefixes = (.*?)]"), quoted(page, "\nkeep = (.*?)]"));
         String recipe = page.substring(page.indexOf("### " + framework));
         byte[] key = (found(recipe, beginning) + rest).getBytes(UTF_8);
@@ -121,7 +121,8 @@ class ClientsPageTest {
     }
 
     static Stream<Arguments> blocks() throws IOException {
-        return BLOCK.matcher(Files.readString(Path.of("docs/haproxy.md")) + Files.readString(Path.of("docs/locks.md")))
+        return BLOCK.matcher(
+                        Files.readString(Path.of("docs/libraries.md")) + Files.readString(Path.of("docs/locks.md")))
                 .results()
                 .map(block -> Arguments.of(block.group(1), block.group(2)));
     }

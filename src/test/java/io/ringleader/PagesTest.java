@@ -78,9 +78,29 @@ class PagesTest {
      */
     @ParameterizedTest(name = "{0}")
     @ValueSource(
-            strings = {"CONTRIBUTING.md", "docs/architecture.md", "docs/guarantees.md", "docs/raft.md", "docs/tour.md"})
+            strings = {
+                "CONTRIBUTING.md",
+                "docs/architecture.md",
+                "docs/guarantees.md",
+                "docs/raft.md",
+                "docs/tour.md",
+                "docs/transaction-tour.md",
+                "docs/glossary.md"
+            })
     void codeThatPagesNameExists(Path page) throws IOException {
-        Matcher names = NAME.matcher(Files.readString(page));
+        requireNamesExist(Files.readString(page));
+    }
+
+    @Test
+    void theTestsOfEachGuaranteeExist() throws IOException {
+        String page = Files.readString(Path.of("docs/verification.md"));
+
+        requireNamesExist(
+                page.substring(page.indexOf("## The tests of each guarantee"), page.indexOf("## Specification")));
+    }
+
+    private static void requireNamesExist(String text) {
+        Matcher names = NAME.matcher(text);
         while (names.find()) {
             assertThat(SOURCES.keySet()).contains(names.group(1));
             if (names.group(2) != null) {
@@ -92,9 +112,20 @@ class PagesTest {
     }
 
     @Test
-    void theTourShowsWholeMethodsAsTheyAre() throws IOException {
-        Path tour = Path.of("docs/tour.md");
+    void theIndexLinksEveryPageOfTheManual() throws IOException {
+        Path index = Path.of("docs/README.md");
 
+        assertThat(index)
+                .content()
+                .contains(pages().stream()
+                        .filter(page -> page.startsWith("docs") && !page.equals(index))
+                        .map(page -> "(" + page.getFileName() + ")")
+                        .toList());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"docs/tour.md", "docs/transaction-tour.md"})
+    void aTourShowsWholeMethodsAsTheyAre(Path tour) throws IOException {
         assertThat(tour).content().contains("```java");
         assertThat(Excerpts.notWholeMethods(tour))
                 .as("Copy the whole method into %s, and check the text around it", tour)

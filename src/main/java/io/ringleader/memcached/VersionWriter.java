@@ -5,7 +5,7 @@ import io.ringleader.store.command.ByteWriter;
 /** Writes the version, or the list of nodes, in the client's protocol. */
 @FunctionalInterface
 public interface VersionWriter {
-    /** @param text the version, such as 1.6.45-ringleader-0.2.0, or the list of nodes */
+    /** @param text the version, such as 1.6.45-ringleader-1.0.0, or the list of nodes */
     void write(String text, ByteWriter out);
 
     /**

@@ -87,9 +87,21 @@ class DocumentedCommandsIT {
         assertThat(type(pasted).replace("\r", "")).isEqualTo(answer);
 
         String pid = Files.readString(log).replaceFirst("(?s).*node 1 +\\S+ +pid (\\d+).*", "$1");
-        String kill = section("README.md", "## Kill a node").replaceFirst("(?s).*?( +exec .*?)\n\n.*", "$1");
-        assertThat(type(kill.replace("14211", "" + (port + 3_000)).replace("PID", pid)))
-                .isEqualTo("STORED\r\n2\r\n");
+        List<String> typed = section("README.md", "## Kill a node")
+                .lines()
+                .filter(line -> line.matches(" +(exec|printf|kill) .*"))
+                .toList();
+        String shown = String.join(
+                " ",
+                typed.stream()
+                        .filter(line -> line.contains("# "))
+                        .map(line -> line.replaceFirst(".*# ", ""))
+                        .toList());
+        assertThat(type(String.join("\n", typed)
+                        .replace("14211", "" + (port + 3_000))
+                        .replace("PID", pid)))
+                .isEqualToNormalizingWhitespace(shown)
+                .contains("VALUE b");
     }
 
     // ---- the pages for operators
@@ -129,8 +141,8 @@ class DocumentedCommandsIT {
     }
 
     @Test
-    void theDocumentedWayToMorePartitionsKeepsItemsAndChangesCasIds() throws IOException {
-        String steps = section("docs/operations.md", "### More partitions")
+    void theDocumentedWayToAnotherNumberOfPartitionsKeepsItemsAndChangesCasIds() throws IOException {
+        String steps = section("docs/rare-procedures.md", "### Fewer partitions")
                 + section("docs/disasters.md", "## Restoring into a new cluster");
         List<String> commands = lines(steps, "bin/ringleader");
         assertThat(commands).hasSize(2);
@@ -178,6 +190,7 @@ class DocumentedCommandsIT {
     void theDocumentedBackupsAndRestoresWork() throws IOException {
         String backups = section("docs/operations.md", "## Backups")
                 + section("docs/disasters.md", "## Backups of directories")
+                + section("docs/rare-procedures.md", "### Reading damaged files")
                 + section("docs/disasters.md", "## Restoring into a new cluster");
         List<String> commands = lines(backups, "bin/ringleader");
         List<String> trash = lines(section("docs/disasters.md", "## The trash"), "bin/ringleader");
@@ -202,8 +215,8 @@ class DocumentedCommandsIT {
         }
         shop.awaitEqualReplicas();
         shop.node(3).stop();
-        assertThat(type(trash.get(1))).contains("before.backup has 1 items");
-        assertThat(type(trash.get(2))).contains("1 items are restored");
+        assertThat(type(trash.get(0))).contains("before.backup has 1 items");
+        assertThat(type(trash.get(1))).contains("1 items are restored");
 
         shop.killAll();
         assertThat(type(commands.get(4))).contains("rest.backup has 1 items");

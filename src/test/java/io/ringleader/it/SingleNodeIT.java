@@ -54,7 +54,7 @@ class SingleNodeIT {
         }
     }
 
-    /** Changes the printed file as docs/operations.md says. */
+    /** Changes the printed file as docs/rare-procedures.md says. */
     private void writeFileOfThreeNodes(String printed) throws IOException {
         StringBuilder text = new StringBuilder(printed.replace("replicas = 1", "replicas = 3")
                 .replace("version = 1", "version = 2")

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the recipe for TLS in docs/security.md with real HAProxies. Only addresses and directories are replaced. */
+/** Runs the recipe for TLS in docs/tls.md with real HAProxies. Only addresses and directories are replaced. */
 @Timeout(120)
 class TlsRecipeIT {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -189,7 +189,7 @@ class TlsRecipeIT {
     /** Returns the block of code in the manual that contains the text. */
     private static String blockWith(String text) throws IOException {
         return Pattern.compile("(?s)```\\w*\n(.*?)```")
-                .matcher(Files.readString(Path.of("docs/security.md")))
+                .matcher(Files.readString(Path.of("docs/tls.md")))
                 .results()
                 .map(block -> block.group(1))
                 .filter(block -> block.contains(text))

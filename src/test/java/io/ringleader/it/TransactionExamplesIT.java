@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The example programs in docs/transactions.md and docs/locks.md work with their libraries. */
+/** The example programs in docs/transactions.md, docs/libraries.md and docs/locks.md work with their libraries. */
 @Timeout(60)
 class TransactionExamplesIT {
     @RegisterExtension
@@ -88,7 +88,8 @@ class TransactionExamplesIT {
     @ParameterizedTest
     @EnumSource
     void theTransferMovesTheMoney(TransactionFiles language) throws IOException {
-        run(language, example("transactions.md", language)).with(0);
+        run(language, example(language == PYTHON ? "transactions.md" : "libraries.md", language))
+                .with(0);
     }
 
     @Test

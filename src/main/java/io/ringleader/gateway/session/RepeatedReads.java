@@ -29,7 +29,9 @@ final class RepeatedReads {
     /** The next try waits this long, so that it reaches the partitions after the pause. */
     private static final long HEAD_START_NANOS = 3 * Clock.NANOS_PER_MILLI;
 
+    /** A pause of transactions lasts this long, or as long as one try. It doubles if it was too short. */
     private static final int PAUSE_MILLIS = 30;
+
     private static final int PAUSE_MAX_MILLIS = 1_000;
     private static final Failure CHANGED_TOO_LATE = Failure.notRead(
             "a transaction has changed a key after a part of the answer was sent; get fewer keys at once");

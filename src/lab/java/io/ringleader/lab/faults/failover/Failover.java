@@ -25,7 +25,7 @@ final class Failover implements Callable<Integer> {
     /** The longest wait varies severalfold, so the manual shows the median and the range of this many runs. */
     private static final int RUNS_FOR_THE_MANUAL = 3;
 
-    private static final Path PAGE = Path.of("docs/failover.md");
+    private static final Path PAGE = Path.of("docs/performance.md");
 
     @Option(
             names = "--only",
@@ -36,7 +36,7 @@ final class Failover implements Callable<Integer> {
     @Option(names = "--seconds", description = "How long each fault lasts.")
     private int seconds = 15;
 
-    @Option(names = "--write", description = "Runs each fault three times, and renews its row in docs/failover.md.")
+    @Option(names = "--write", description = "Runs each fault three times, and renews its row in docs/performance.md.")
     private boolean writes;
 
     public static void main(String[] arguments) {

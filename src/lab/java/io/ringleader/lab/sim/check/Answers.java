@@ -309,7 +309,7 @@ public final class Answers {
                     && command.chars().filter(each -> each == ' ').count() * load.valueMaxBytes > wholeGetBytes();
         }
 
-        /** These are the errors of docs/compatibility.md and docs/transactions.md for faults and overload. */
+        /** These are the errors of docs/compatibility.md and docs/limits.md for faults and overload. */
         private boolean isUnavailable(String command, String error) {
             return (UNAVAILABLE.matcher(error).matches() && !error.startsWith(OVERTAKEN))
                     || error.equals("busy, too many transactions are open")

@@ -26,7 +26,7 @@ public final class FlippedBit {
         List<Integer> replicas = cluster.ring().ring().replicas(partition);
         int node = replicas.get(random.nextInt(replicas.size()));
         String key = cluster.keyOf(partition, 1);
-        // A replica that is not connected yet could get the flipped bit with a snapshot (docs/disasters.md).
+        // A replica that is not connected yet could get the flipped bit with a snapshot (docs/rare-procedures.md).
         cluster.runMillis(cluster.options().lookUpsMillis());
         long beforeIndex = cluster.rafts(cluster.awaitLeaders().leaderOf(partition))
                 .get(partition)

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Knows the only case in which a healthy cluster may refuse a command as busy, see docs/transactions.md. Several large
+ * Knows the only case in which a healthy cluster may refuse a command as busy, see docs/limits.md. Several large
  * transactions are between {@code begin} and {@code commit} at one server, and together need more than their budget is sure to have.
  */
 final class LargeTransactions {

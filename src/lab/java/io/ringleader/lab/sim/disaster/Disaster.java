@@ -109,7 +109,7 @@ public final class Disaster {
 
     /**
      * Between two moments, all other nodes store a later mark of each log that has a snapshot. Otherwise no node could
-     * notice which snapshot is older, see docs/disasters.md.
+     * notice which snapshot is older, see docs/rare-procedures.md.
      */
     private void takeSnapshots() {
         for (int i = 0; i < victims.size(); i++) {

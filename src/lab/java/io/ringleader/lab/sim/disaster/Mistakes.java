@@ -110,7 +110,7 @@ public final class Mistakes {
 
     /**
      * The copy starts with the addresses of the real nodes, and stays. Later the real node reboots. If the real node were
-     * down at the start of the copy, the other nodes could recognise only a recovered copy, see docs/disasters.md.
+     * down at the start of the copy, the other nodes could recognise only a recovered copy, see docs/rare-procedures.md.
      */
     private void startCopy(MemoryDisk disk) {
         boolean isRecovered = random.nextInt(3) > 0 && practiseRecovery(disk);

@@ -74,7 +74,7 @@ final class MachineCopies {
 
     /**
      * Puts the machine back as soon as all other nodes have a later state of its log on their disks. Before that, the
-     * cluster promises nothing, see docs/disasters.md.
+     * cluster promises nothing, see docs/rare-procedures.md.
      */
     private static void revertWhenNoticed(Hit hit, MachineSnapshot snapshot) {
         SimCluster cluster = hit.cluster();
