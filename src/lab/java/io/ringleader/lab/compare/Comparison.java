@@ -148,9 +148,7 @@ final class Comparison implements Callable<Integer> {
                 caches, oldPrograms, name -> only.isEmpty() || only.stream().anyMatch((name + ".")::contains), turns());
         production.run(rounds, seconds);
         production.draw(work.resolve("production.svg"));
-        if (write(MANUAL, "production", production.summary(command())) && otherPage == null) {
-            production.draw(Path.of("docs/images/production.svg"));
-        }
+        write(MANUAL, "production", production.summary(command()));
     }
 
     private void measureZones(List<Row> rows, List<String> oldPrograms) throws IOException, InterruptedException {
