@@ -86,7 +86,7 @@ public final class CommandReader extends ByteCursor {
         return limit;
     }
 
-    private void readOperands() {
+    private void clearOperands() {
         clientFlags = 0;
         exptime = 0;
         cas = 0;
@@ -95,6 +95,10 @@ public final class CommandReader extends ByteCursor {
         valueLength = 0;
         options = 0;
         mode = 0;
+    }
+
+    private void readOperands() {
+        clearOperands();
         if (Op.isGeneral(op)) {
             readGeneral();
             return;
