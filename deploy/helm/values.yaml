@@ -12,7 +12,7 @@ settings:
   ring:
     load_factor: 1.0
 
-# The objects and disks are named RELEASE, or RELEASE-ringleader in a dependency. Another name means another, empty cluster.
+# The objects and disks are named RELEASE, unless you choose a name. Another name means another, empty cluster.
 nameOverride: "" # gives the name RELEASE-nameOverride
 fullnameOverride: "" # the whole name
 # enabled: true # only for the "condition" of a parent chart

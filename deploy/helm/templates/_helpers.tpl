@@ -1,24 +1,15 @@
-{{/* All names begin with this name, even those of the disks. A dependency leaves the name of the release to its parent. */}}
+{{/* All names begin with this name, even those of the disks. So the default must never change. */}}
 {{- define "ringleader.name" -}}
 {{- $name := .Release.Name }}
 {{- if .Values.fullnameOverride }}
 {{- $name = .Values.fullnameOverride }}
 {{- else if .Values.nameOverride }}
 {{- $name = print $name "-" .Values.nameOverride }}
-{{- else if contains "/charts/" .Template.BasePath }}
-{{- if not (include "ringleader.hasNameOfRelease" .) }}{{ $name = print $name "-" (lower .Chart.Name) }}{{ end }}
 {{- end }}
 {{- if not (regexMatch "^[a-z]([a-z0-9-]{0,43}[a-z0-9])?$" $name) }}
 {{- fail (printf "The name %q must begin with a letter, and have at most 45 small letters, digits and inner dashes. Rename the release, or set fullnameOverride." $name) }}
 {{- end }}
 {{- $name }}
-{{- end }}
-
-{{/* In release 0.10.0, a dependency had the name of the release. Such a cluster keeps its name, even if only its disks are left. */}}
-{{- define "ringleader.hasNameOfRelease" -}}
-{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
-{{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" .Release.Name) }}
-{{- if eq (or $set $claim | dig "metadata" "labels" "app.kubernetes.io/name" "") "ringleader" }}yes{{ end }}
 {{- end }}
 
 {{/* The heap of a proxy gets nearly 60 % of this memory, and must hold 48 values of the largest size. */}}

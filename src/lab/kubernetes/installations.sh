@@ -89,7 +89,7 @@ case_dependency() { # with partition keys
     make_parent "$chart"
     helm install shop ./shop -n parent --create-namespace --render-subchart-notes --wait --timeout 900s \
         --set replicaCount=0,ringleader.enabled=true,ringleader.image.tag=this,ringleader.partitions=4 \
-        --set ringleader.settings.cluster.partition_keys=true | application parent shop
+        --set ringleader.nameOverride=ringleader,ringleader.settings.cluster.partition_keys=true | application parent shop
     kubectl -n parent get service shop shop-ringleader
     in_pod parent.shop-ringleader-0 ringleader ring "$file" | grep 'partition_keys = true'
     remove parent
