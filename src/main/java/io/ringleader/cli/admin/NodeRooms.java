@@ -15,12 +15,14 @@ final class NodeRooms {
     /** How many bytes of items fit into one byte of heap. */
     private final double density;
 
-    NodeRooms(Ring inForce, List<NodeReport> reports) {
+    NodeRooms(Ring inForce, boolean hasPartitionKeys, List<NodeReport> reports) {
         this.reports = reports;
         partitionBytes = Moves.partitionBytes(inForce.partitions(), reports);
         usableShare =
                 reports.stream().mapToDouble(NodeReport::usableShare).min().orElse(1);
-        double reported = 1;
+        // Nodes report no density above 1, which tiny items have. Without partition keys, the copy is small, so a guess
+        // would mostly refuse changes that fit.
+        double reported = hasPartitionKeys ? 1 : Double.POSITIVE_INFINITY;
         // What one node holds now fits into an equal node. Otherwise a small error of the estimate would forbid
         // replacing a node of a full cache.
         double proven = 0;

@@ -170,32 +170,44 @@ class RingChangeTest {
     }
 
     /** Node 4 replaces node 3. The nodes hold 8 GiB, of which one partition has 5. */
-    private static List<String> problemsOfReplacement(long oldHeapGiB, long newHeapGiB, long newLimitGiB) {
+    private static List<String> problemsOfReplacement(
+            RingRecord ring, long oldHeapGiB, long newHeapGiB, long newLimitGiB) {
         NodeReport[] nodes = new NodeReport[4];
         for (int id = 1; id <= 4; id++) {
             nodes[id - 1] = node(id, (id < 4 ? oldHeapGiB : newLimitGiB) * GIB);
             nodes[id - 1].settings().put("item_heap_bytes", Long.toString((id < 4 ? oldHeapGiB : newHeapGiB) * GIB));
         }
         nodes[0].raft().put("2:bytes", Long.toString(5 * GIB));
-        return problems(BEFORE.withVersion(2).withNodes(3, ClusterReportTest.members(IntStream.of(1, 2, 4))), nodes);
+        return RingChange.of(
+                        ring,
+                        ring.withVersion(2).withNodes(3, ClusterReportTest.members(IntStream.of(1, 2, 4))),
+                        List.of(nodes))
+                .problems();
     }
 
     @Test
     void aNodeNeedsRoomForACopyOfItsLargestPartition() {
-        assertThat(problemsOfReplacement(20, 12, 12))
+        assertThat(problemsOfReplacement(BEFORE.withPartitionKeys(), 20, 12, 12))
                 .singleElement()
                 .asString()
                 .startsWith("Node 4 would hold 8.0 GiB and has room for 7.8 GiB");
-        assertThat(problemsOfReplacement(20, 13, 13)).isEmpty();
+        assertThat(problemsOfReplacement(BEFORE.withPartitionKeys(), 20, 13, 13))
+                .isEmpty();
     }
 
     @Test
     void theCopyDoesNotCountAgainstALimitBelowTheHeap() {
-        assertThat(problemsOfReplacement(20, 20, 8)).isEmpty();
+        assertThat(problemsOfReplacement(BEFORE.withPartitionKeys(), 20, 20, 8)).isEmpty();
     }
 
     @Test
     void anEqualNodeMayReplaceAFullNode() {
-        assertThat(problemsOfReplacement(12, 12, 12)).isEmpty();
+        assertThat(problemsOfReplacement(BEFORE.withPartitionKeys(), 12, 12, 12))
+                .isEmpty();
+    }
+
+    @Test
+    void withoutPartitionKeysAnUnknownDensityRefusesNothing() {
+        assertThat(problemsOfReplacement(BEFORE, 20, 12, 12)).isEmpty();
     }
 }
