@@ -49,6 +49,10 @@ public final class Credentials {
         return trustsLocalClients && isLocal ? new Credentials(users, false, true) : this;
     }
 
+    boolean trustsLocalClients() {
+        return trustsLocalClients;
+    }
+
     public boolean areRequired() {
         return areRequired;
     }

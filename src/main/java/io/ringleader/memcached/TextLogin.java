@@ -14,7 +14,7 @@ import java.util.Arrays;
  * too short for any login closes the connection.
  *
  * <p>If logins are optional, the first command other than {@code stats} and {@code version} decides. It is
- * a login if it is a {@code set} whose value begins with the name of a user and a space. With {@code noreply}, the password
+ * a login if it is a {@code set} whose value begins with the name of a user and a space. If a trusted local client adds {@code noreply}, the password
  * must be right, too, because the client would not learn that its value was dropped. Otherwise the client is served
  * without a login.
  *
@@ -122,7 +122,7 @@ final class TextLogin implements Protocol {
             return false;
         }
         byte[] name = Arrays.copyOfRange(array, from, space);
-        return noreply
+        return noreply && credentials.trustsLocalClients()
                 ? credentials.accept(name, Arrays.copyOfRange(array, space + 1, from + length))
                 : credentials.knows(name);
     }

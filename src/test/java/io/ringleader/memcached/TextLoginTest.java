@@ -127,4 +127,11 @@ class TextLoginTest {
         assertThat(String.join("", handler.calls)).isEqualTo(answer);
         assertThat(in.position()).isEqualTo(answer.isEmpty() ? 0 : in.limit());
     }
+
+    @Test
+    void aNodeWithOptionalLoginsNeverStoresAWrongPassword() {
+        new TextLogin(new Credentials(Map.of("user", "pw"), false), other)
+                .consume(StandardCharsets.US_ASCII.encode("set a 0 0 8 noreply\r\nuser new\r\n"), handler);
+        assertThat(handler.calls).containsExactly("refused: CLIENT_ERROR authentication failure");
+    }
 }
