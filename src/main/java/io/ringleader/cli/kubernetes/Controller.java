@@ -41,6 +41,8 @@ final class Controller {
     private final SecureRandom random;
     private final OtherZones otherZones;
     private String lastLine = "";
+    /** Whether a repartition has ended without the wanted partition keys. Each further try could be another useless outage. */
+    private boolean haveKeysFailed;
 
     Controller(Release release, SecureRandom random) {
         this.release = release;
@@ -177,6 +179,12 @@ final class Controller {
 
     private void repartition(Closure target, ClusterConfig access, Observed seen, Release.Secret secret)
             throws InterruptedException {
+        if (haveKeysFailed && RepartitionState.unfinished(seen.reports()).isEmpty()) {
+            say(
+                    Level.ERROR,
+                    "Refused: Partition keys stay off, because a client has written a key with braces. Stop such clients, and delete the pod of this controller.");
+            return;
+        }
         List<NodeTarget> nodes = seen.pods().stream()
                 .filter(pod -> seen.answer(pod.node()).isPresent())
                 .map(this::target)
@@ -197,6 +205,7 @@ final class Controller {
         }
         say(Level.WARN, "Repartitioning. Clients get errors for about " + plan.pauseSeconds() + " s.");
         Repartition.Outcome outcome = repartition.carryOut();
+        haveKeysFailed = target.wantsPartitionKeys() && !outcome.ring().hasPartitionKeys();
         if (!outcome.missed().isEmpty()) {
             throw new CommandFailedException(
                     outcome.missed().stream().map(release.names()::pod).toList()

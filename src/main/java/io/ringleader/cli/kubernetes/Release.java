@@ -128,7 +128,10 @@ record Release(Api api, Names names, boolean readsZones) {
             return ended.has() || container.number("restartCount") > 0; // a rebooted machine may have lost the times
         }
         Instant unreadySince = Instant.parse(ready.text("lastTransitionTime"));
-        return Instant.parse(ended.text("startedAt")).isBefore(unreadySince.plus(TIME_TO_RESTART));
+        // If a process could not start at all, containerd reports a start in 1970.
+        boolean hasNeverRun = ended.text("startedAt").startsWith("1970") && ended.has("finishedAt");
+        return Instant.parse(ended.text(hasNeverRun ? "finishedAt" : "startedAt"))
+                .isBefore(unreadySince.plus(TIME_TO_RESTART));
     }
 
     private static long memoryBytes(Tree pod) {

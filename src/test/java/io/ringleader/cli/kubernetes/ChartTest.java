@@ -62,6 +62,7 @@ class ChartTest {
                 "true  | lastState: {terminated: {startedAt: '2027-01-01T12:00:30Z'}}",
                 "false | lastState: {terminated: {startedAt: '2027-01-01T12:01:10Z'}}",
                 "true  | lastState: {terminated: {startedAt: null}}",
+                "false | lastState: {terminated: {startedAt: '1970-01-01T00:00:00Z', finishedAt: '2027-01-01T12:01:10Z'}}",
                 "true  | restartCount: 1"
             })
     void aPodRestartsUntilItsStartsHaveFailedForAMinute(boolean isRestarting, String container) {
