@@ -93,7 +93,7 @@ public final class RepartitionCommand extends Subcommand {
         if (ring.firstPartitions() == 0) {
             return;
         }
-        out().println("\nIf the nodes have a configuration file, write these lines into it. They need no restart.\n");
+        out().println("\nIf the nodes have a configuration file, change these values in it. They need no restart.\n");
         out().println("    [cluster]\n    partitions = " + ring.partitions()
                 + (ring.hasPartitionKeys() ? "\n    partition_keys = true" : ""));
         out().println("    [ring]\n    version = " + ring.version() + "\n    first_partitions = "
