@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,10 +23,18 @@ class MutantsTest {
 
     @Test
     void everyMutantStillFindsTheLineItBreaks() throws IOException {
-        for (Mutant mutant :
-                Stream.concat(Mutant.all().stream(), faults().stream()).toList()) {
+        for (Mutant mutant : Mutant.ofBothLists()) {
             assertThat(mutant.mutated()).as(mutant.name()).isNotEmpty();
         }
+    }
+
+    @Test
+    void everyMutantHasItsRow() throws IOException {
+        MutantTable table = new MutantTable(MutantTable.FILE);
+        assertThat(Mutant.ofBothLists())
+                .filteredOn(mutant -> !table.hasRow(mutant))
+                .as("the mutants without a row in %s; \"make mutant-rows\" adds their rows", MutantTable.FILE)
+                .isEmpty();
     }
 
     /** If this fails after you have renamed or deleted a test, run {@code make mutants TABLE=1}. */
