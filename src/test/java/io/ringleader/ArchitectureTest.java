@@ -75,6 +75,10 @@ class ArchitectureTest {
         arrows.put("raft", List.of());
         arrows.put("driver", List.of("raft"));
         arrows.put("store.command", List.of("mark", "invariant", "budget", "ring"));
+        List<String> belowItems = List.of("mark", "invariant", "budget", "ring", "store.command");
+        arrows.put("store.item", belowItems);
+        arrows.put("store.execute", and(belowItems, "store.item"));
+        arrows.put("store.transaction", and(belowItems, "store.item", "store.execute"));
         arrows.put("store", List.of("mark", "invariant", "budget", "ring"));
         arrows.put("memcached", List.of("store"));
         arrows.put("storage.disk", List.of("mark", "invariant", "loop"));

@@ -1,7 +1,7 @@
 package io.ringleader.backup;
 
-import io.ringleader.store.ItemRecord;
 import io.ringleader.store.command.MalformedBytesException;
+import io.ringleader.store.item.ItemRecord;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

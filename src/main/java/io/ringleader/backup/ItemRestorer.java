@@ -1,6 +1,6 @@
 package io.ringleader.backup;
 
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

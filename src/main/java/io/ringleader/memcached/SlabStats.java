@@ -1,6 +1,6 @@
 package io.ringleader.memcached;
 
-import io.ringleader.store.Item;
+import io.ringleader.store.item.Item;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.ringleader.node.apply.StoreCache;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.ReplicaComparison;
 import io.ringleader.node.status.NodeParts;
-import io.ringleader.store.StoreCounters;
+import io.ringleader.store.execute.StoreCounters;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -2,6 +2,9 @@ package io.ringleader.store;
 
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.store.item.Item;
+import io.ringleader.store.transaction.RunExecutor;
+import io.ringleader.store.transaction.Transactions;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.ringleader.store;
 
-import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.command.BatchReader;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Closure;
@@ -8,6 +7,12 @@ import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.StateDigest;
+import io.ringleader.store.execute.ResultWriter;
+import io.ringleader.store.execute.StoreCounters;
+import io.ringleader.store.execute.StoreCounters.Counter;
+import io.ringleader.store.item.Item;
+import io.ringleader.store.item.Items;
+import io.ringleader.store.transaction.Transactions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,9 +1,13 @@
 package io.ringleader.store;
 
-import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.command.BatchReader;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.execute.StoreCounters;
+import io.ringleader.store.execute.StoreCounters.Counter;
+import io.ringleader.store.item.Item;
+import io.ringleader.store.item.Items;
+import io.ringleader.store.transaction.Transactions;
 
 /**
  * Moves the time of a partition forward, and removes expired and flushed items. Only the time stamps in the log move the

@@ -1,8 +1,10 @@
 package io.ringleader.store;
 
-import io.ringleader.store.Ballot.Outcome;
 import io.ringleader.store.command.TransactionId;
 import io.ringleader.store.command.Vote;
+import io.ringleader.store.transaction.Ballot;
+import io.ringleader.store.transaction.Ballot.Outcome;
+import io.ringleader.store.transaction.Unsettled;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

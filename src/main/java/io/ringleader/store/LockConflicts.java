@@ -1,11 +1,17 @@
 package io.ringleader.store;
 
-import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Options;
 import io.ringleader.store.command.Result;
+import io.ringleader.store.execute.ResultWriter;
+import io.ringleader.store.execute.StoreCounters;
+import io.ringleader.store.execute.StoreCounters.Counter;
+import io.ringleader.store.item.Item;
+import io.ringleader.store.item.Items;
+import io.ringleader.store.transaction.LockBans;
+import io.ringleader.store.transaction.Transactions;
 
 /**
  * Decides what happens to a plain command whose key a transaction has locked. Usually the batch stops before the

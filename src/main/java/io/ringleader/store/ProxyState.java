@@ -5,6 +5,9 @@ import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.TransactionId;
+import io.ringleader.store.transaction.TransactionRecord;
+import io.ringleader.store.transaction.TransactionTally;
+import io.ringleader.store.transaction.Transactions;
 import java.util.List;
 
 /** Tells what a partition remembers for proxies: results, records of transactions, and holds. */

@@ -3,6 +3,10 @@ package io.ringleader.store;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Result;
+import io.ringleader.store.execute.GeneralExecutor;
+import io.ringleader.store.execute.ResultWriter;
+import io.ringleader.store.item.Item;
+import io.ringleader.store.transaction.LastChanges;
 import java.util.OptionalLong;
 
 /** What a store has done with one batch of reads. It no longer changes after the store has returned it. */

@@ -5,6 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringleader.ring.Ring;
 import io.ringleader.store.command.SnapshotSink;
+import io.ringleader.store.item.CacheState;
+import io.ringleader.store.item.HeapForecast;
+import io.ringleader.store.item.Item;
+import io.ringleader.store.item.Items;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

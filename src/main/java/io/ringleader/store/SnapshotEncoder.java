@@ -5,6 +5,8 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.SnapshotSink;
+import io.ringleader.store.item.Item;
+import io.ringleader.store.item.ItemTable;
 import java.io.IOException;
 
 /**

@@ -6,6 +6,10 @@ import static io.ringleader.invariant.Invariant.isAudited;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.execute.ResultWriter;
+import io.ringleader.store.item.Item;
+import io.ringleader.store.item.Items;
+import io.ringleader.store.transaction.Transactions;
 import java.util.Arrays;
 
 /**

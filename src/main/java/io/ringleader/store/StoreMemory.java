@@ -1,5 +1,8 @@
 package io.ringleader.store;
 
+import io.ringleader.store.item.Items;
+import io.ringleader.store.transaction.Transactions;
+
 /** Tells how much heap the state of one partition takes. */
 public final class StoreMemory {
     private final Items items;

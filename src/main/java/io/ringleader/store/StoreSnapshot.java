@@ -9,6 +9,12 @@ import io.ringleader.store.command.ItemAttributes;
 import io.ringleader.store.command.MalformedBytesException;
 import io.ringleader.store.command.SnapshotInput;
 import io.ringleader.store.command.SnapshotSource;
+import io.ringleader.store.item.CacheState;
+import io.ringleader.store.item.Item;
+import io.ringleader.store.item.ItemDraft;
+import io.ringleader.store.item.ItemTable;
+import io.ringleader.store.item.Items;
+import io.ringleader.store.transaction.Transactions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +51,7 @@ public final class StoreSnapshot {
      */
     static final short CACHE_VERSION = 6;
 
-    /** A partition writes this version while it has a transaction with a start time, or {@link OldProxyTurns}. */
+    /** A partition writes this version while it has a transaction with a start time, or {@code OldProxyTurns}. */
     static final short QUEUE_VERSION = 7;
 
     /** A closed partition writes this version. */

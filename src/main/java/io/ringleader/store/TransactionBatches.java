@@ -5,6 +5,10 @@ import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Result;
+import io.ringleader.store.execute.ResultWriter;
+import io.ringleader.store.item.Items;
+import io.ringleader.store.item.Prefetch;
+import io.ringleader.store.transaction.Transactions;
 
 /** Executes the batches with entries of transactions, such as PREPARE and COMMIT. Such a batch never stops early. */
 final class TransactionBatches {

@@ -4,9 +4,16 @@
  * <p>This package uses no clock, thread, randomness or file. The leader stamps the time on each entry. So replicas that
  * have applied the same entries hold the same state, except for the {@code AccessHints}.
  *
- * <p>Read {@code store.command} first, and then four layers from the bottom up. {@code Items} keeps each {@code Item}
- * in {@code ItemPages}, finds it by the {@code ItemTable}, and lets it expire by the {@code ExpiryIndex}.
- * {@code CommandExecutor} executes one command. {@code Transactions} locks keys and votes. {@code PartitionStore}
+ * <p>The folders are layers. Each uses only the folders before it in this list:
+ *
+ * <pre>
+ *   command       commands and results as bytes
+ *   item          the items in memory
+ *   execute       executes one command
+ *   transaction   locks keys and votes
+ * </pre>
+ *
+ * <p>The classes beside the folders are the top layer. {@code PartitionStore}
  * applies an entry once ({@code DuplicateTable}), and {@code SnapshotCapture} and {@code StoreSnapshot} save and load the
  * state. {@code PartitionStore} leaves its special cases to {@code Expiry}, {@code LockConflicts},
  * {@code TransactionBatches} and {@code ControlCommands}.

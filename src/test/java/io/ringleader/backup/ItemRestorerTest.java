@@ -2,7 +2,7 @@ package io.ringleader.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

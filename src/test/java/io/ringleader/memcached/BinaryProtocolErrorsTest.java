@@ -10,10 +10,10 @@ import static io.ringleader.memcached.BinaryPackets.response;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringleader.store.ResultWriter;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.execute.ResultWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;

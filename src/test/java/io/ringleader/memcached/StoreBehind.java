@@ -1,12 +1,12 @@
 package io.ringleader.memcached;
 
-import io.ringleader.store.AccessHints;
 import io.ringleader.store.Command;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.execute.AccessHints;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

@@ -3,10 +3,10 @@ package io.ringleader.memcached;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringleader.store.ResultWriter;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.execute.ResultWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import net.jqwik.api.Example;

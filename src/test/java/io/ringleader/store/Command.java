@@ -77,11 +77,11 @@ public record Command(
         return new Command(Op.CAS, key, 0, 0, cas, 0, value, General.NONE);
     }
 
-    static Command append(String key, String value) {
+    public static Command append(String key, String value) {
         return new Command(Op.APPEND, key, 0, 0, 0, 0, value, General.NONE);
     }
 
-    static Command prepend(String key, String value) {
+    public static Command prepend(String key, String value) {
         return new Command(Op.PREPEND, key, 0, 0, 0, 0, value, General.NONE);
     }
 
@@ -97,7 +97,7 @@ public record Command(
         return new Command(Op.DECR, key, 0, 0, 0, delta, "", General.NONE);
     }
 
-    static Command touch(String key, long exptime) {
+    public static Command touch(String key, long exptime) {
         return new Command(Op.TOUCH, key, 0, exptime, 0, 0, "", General.NONE);
     }
 

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandBatch;
@@ -14,6 +13,9 @@ import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.Hash64;
 import io.ringleader.store.command.MalformedBytesException;
 import io.ringleader.store.command.Op;
+import io.ringleader.store.execute.StoreCounters.Counter;
+import io.ringleader.store.item.CachedItems;
+import io.ringleader.store.item.Item;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -12,6 +12,7 @@ import io.ringleader.store.command.Options;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultBits;
 import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.execute.AccessHints;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 

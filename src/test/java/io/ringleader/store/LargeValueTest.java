@@ -13,6 +13,7 @@ import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.LargeValue;
 import io.ringleader.store.command.Part;
 import io.ringleader.store.command.PartReader;
+import io.ringleader.store.item.Item;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

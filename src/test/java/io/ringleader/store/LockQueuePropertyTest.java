@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Part;
+import io.ringleader.store.transaction.LockBans;
+import io.ringleader.store.transaction.Unsettled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -8,6 +8,8 @@ import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.ReadKeys;
+import io.ringleader.store.transaction.LockBans;
+import io.ringleader.store.transaction.LockQueue;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;

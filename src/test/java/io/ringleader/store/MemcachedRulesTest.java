@@ -14,7 +14,7 @@ import static io.ringleader.store.Command.set;
 import static io.ringleader.store.Command.touch;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.StoreCounters.Counter;
+import io.ringleader.store.execute.StoreCounters.Counter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -3,6 +3,8 @@ package io.ringleader.store;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Options;
 import io.ringleader.store.command.ResultBits;
+import io.ringleader.store.item.Item;
+import io.ringleader.store.item.Items;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,6 +2,9 @@ package io.ringleader.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.store.item.Item;
+import io.ringleader.store.item.ItemDraft;
+import io.ringleader.store.item.Items;
 import java.lang.ref.WeakReference;
 import org.junit.jupiter.api.Test;
 

@@ -17,6 +17,7 @@ import io.ringleader.store.command.ResultReader;
 import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
 import io.ringleader.store.command.Vote;
+import io.ringleader.store.item.Item;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class Participant {
     public PartitionStore store;
     public byte[] lastEntry;
     Applied lastApplied;
-    Served lastServed;
+    public Served lastServed;
     private final ByteWriter results = new ByteWriter();
     private long nowMillis = StoreDriver.START_MILLIS;
     private long partitionMaxBytes = 1 << 20;
@@ -233,7 +234,7 @@ public final class Participant {
     }
 
     /** Returns the values that a client reads. The text is WAITS for a key that a transaction holds. */
-    List<String> read(String... keys) {
+    public List<String> read(String... keys) {
         List<String> found = new ArrayList<>();
         for (String key : keys) {
             byte[] get = Command.encode(List.of(Command.get(key)));
@@ -280,7 +281,7 @@ public final class Participant {
     }
 
     /** Continues with a store that was restored from a snapshot. */
-    Participant restored() {
+    public Participant restored() {
         byte[] snapshot = Results.snapshot(store);
         store = Results.restore(7, snapshot);
         if (!Arrays.equals(snapshot, Results.snapshot(store))) {

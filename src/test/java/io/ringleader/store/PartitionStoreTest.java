@@ -11,10 +11,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.lab.sim.RetainedHeap;
 import io.ringleader.store.Applied.Outcome;
-import io.ringleader.store.StoreCounters.Counter;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.MalformedBytesException;
+import io.ringleader.store.execute.CommandExecutor;
+import io.ringleader.store.execute.ResultWriter;
+import io.ringleader.store.execute.StoreCounters;
+import io.ringleader.store.execute.StoreCounters.Counter;
+import io.ringleader.store.item.Item;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,6 +6,7 @@ import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultBits;
 import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.execute.AccessHints;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

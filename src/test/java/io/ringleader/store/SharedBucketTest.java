@@ -3,6 +3,7 @@ package io.ringleader.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.command.TransactionId;
+import io.ringleader.store.transaction.LastChanges;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -5,11 +5,11 @@ import io.ringleader.store.command.CommandBatch;
 import java.util.List;
 
 /** A store with one session that never repeats a batch, for tests of commands. */
-final class StoreDriver {
+public final class StoreDriver {
     static final long START_MILLIS = 1_700_000_000_000L;
     static final int NODE = 1;
 
-    final PartitionStore store = new PartitionStore(7);
+    public final PartitionStore store = new PartitionStore(7);
     private final ByteWriter results = new ByteWriter();
     private long nowMillis = START_MILLIS;
     private long partitionMaxBytes = 1 << 20;
@@ -21,7 +21,7 @@ final class StoreDriver {
         return this;
     }
 
-    StoreDriver limits(long newPartitionMaxBytes, int newItemMaxBytes) {
+    public StoreDriver limits(long newPartitionMaxBytes, int newItemMaxBytes) {
         partitionMaxBytes = newPartitionMaxBytes;
         itemMaxBytes = newItemMaxBytes;
         return this;
@@ -40,12 +40,12 @@ final class StoreDriver {
         return Results.decode(results);
     }
 
-    String run(Command command) {
+    public String run(Command command) {
         return all(command).get(0);
     }
 
     /** Prepares a test: runs the command, which must answer STORED. */
-    StoreDriver given(Command command) {
+    public StoreDriver given(Command command) {
         String result = run(command);
         if (!result.equals("STORED")) {
             throw new IllegalStateException("The preparation " + command + " answered " + result + ".");

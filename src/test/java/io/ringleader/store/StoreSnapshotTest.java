@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.store.command.Hash64;
 import io.ringleader.store.command.MalformedBytesException;
+import io.ringleader.store.item.ItemTable;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,6 @@ package io.ringleader.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.ringleader.store.Ballot.Outcome;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandReader;
@@ -12,6 +11,13 @@ import io.ringleader.store.command.ResultReader;
 import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
 import io.ringleader.store.command.Vote;
+import io.ringleader.store.execute.StoreCounters;
+import io.ringleader.store.item.Items;
+import io.ringleader.store.transaction.Ballot;
+import io.ringleader.store.transaction.Ballot.Outcome;
+import io.ringleader.store.transaction.LastChanges;
+import io.ringleader.store.transaction.TransactionRecord;
+import io.ringleader.store.transaction.Transactions;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashSet;

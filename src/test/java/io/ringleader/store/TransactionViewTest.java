@@ -11,6 +11,8 @@ import io.ringleader.store.command.Part;
 import io.ringleader.store.command.PartReader;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.execute.ResultWriter;
+import io.ringleader.store.transaction.TransactionView;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

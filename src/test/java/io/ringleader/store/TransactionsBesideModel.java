@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Part;
+import io.ringleader.store.transaction.LockBans;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.ReadKeys;
+import io.ringleader.store.item.Item;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

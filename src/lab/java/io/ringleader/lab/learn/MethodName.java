@@ -13,7 +13,7 @@ record MethodName(String inPackage, String type, String name) {
     static final String RAFT = "raft";
     private static final Pattern FORM = Pattern.compile("(?:([a-z.]+)\\.)?([A-Z]\\w*)\\.(\\w+)");
 
-    /** Reads a name such as {@code store.Ballot.outcome}. A name without a package is in the package raft. */
+    /** Reads a name such as {@code store.transaction.Ballot.outcome}. A name without a package is in the package raft. */
     static MethodName of(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()) {

@@ -5,7 +5,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.proxy.ProxyFacts;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.ProxyState;
-import io.ringleader.store.TransactionTally;
+import io.ringleader.store.transaction.TransactionTally;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;

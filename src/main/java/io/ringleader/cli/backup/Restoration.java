@@ -12,7 +12,7 @@ import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.ProgressBar;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

@@ -13,7 +13,7 @@ import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.ProgressBar;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.loop.Reason;
-import io.ringleader.store.KeyRecord;
+import io.ringleader.store.item.KeyRecord;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
 package io.ringleader.cli.importer;
 
 import io.ringleader.ring.Ring;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

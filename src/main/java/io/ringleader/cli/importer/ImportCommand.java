@@ -12,7 +12,7 @@ import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.HostPort;
 import io.ringleader.loop.Reason;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.importer.ItemReader.Found;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.ringleader.cli.importer;
 
 import io.ringleader.backup.ItemRestorer;
 import io.ringleader.cli.client.NodeConnection;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

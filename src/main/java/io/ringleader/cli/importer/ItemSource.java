@@ -1,6 +1,6 @@
 package io.ringleader.cli.importer;
 
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.IOException;
 
 /** Lists the items that are to be imported. */

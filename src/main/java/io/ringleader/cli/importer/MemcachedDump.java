@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringleader.cli.common.Input;
 import io.ringleader.cli.importer.ItemReader.Found;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

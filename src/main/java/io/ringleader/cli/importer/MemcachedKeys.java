@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.common.Spool;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;

@@ -3,7 +3,7 @@ package io.ringleader.cli.importer;
 import io.ringleader.backup.ItemRestorer;
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.importer.ItemReader.Found;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.common.CommandFailedException;
-import io.ringleader.store.KeyRecord;
+import io.ringleader.store.item.KeyRecord;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

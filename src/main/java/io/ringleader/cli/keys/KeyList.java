@@ -6,7 +6,7 @@ import io.ringleader.cli.client.Members;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Spool;
 import io.ringleader.loop.Reason;
-import io.ringleader.store.KeyRecord;
+import io.ringleader.store.item.KeyRecord;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -4,7 +4,7 @@ import io.ringleader.cli.client.ClusterOption;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.config.ConfigException;
-import io.ringleader.store.KeyRecord;
+import io.ringleader.store.item.KeyRecord;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.ringleader.cli.keys;
 
 import io.ringleader.ring.Ring;
-import io.ringleader.store.KeyRecord;
+import io.ringleader.store.item.KeyRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

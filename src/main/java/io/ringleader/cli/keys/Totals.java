@@ -1,6 +1,6 @@
 package io.ringleader.cli.keys;
 
-import io.ringleader.store.KeyRecord;
+import io.ringleader.store.item.KeyRecord;
 import java.util.Locale;
 
 /**

@@ -4,7 +4,7 @@ import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Regions;
-import io.ringleader.store.RunExecutor;
+import io.ringleader.store.transaction.RunExecutor;
 
 /**
  * Claims memory for the results and the unread replies of one session. A result counts from the moment at which its

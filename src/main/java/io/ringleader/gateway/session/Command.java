@@ -4,10 +4,10 @@ import io.ringleader.invariant.Invariant;
 import io.ringleader.memcached.Reply;
 import io.ringleader.memcached.Request;
 import io.ringleader.memcached.RequestHandler.Kind;
-import io.ringleader.store.AccessHints;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.Encodable;
+import io.ringleader.store.execute.AccessHints;
 import java.util.function.LongConsumer;
 
 /**

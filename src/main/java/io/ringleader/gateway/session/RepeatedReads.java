@@ -2,9 +2,9 @@ package io.ringleader.gateway.session;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.memcached.Failure;
-import io.ringleader.store.AccessHints;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.execute.AccessHints;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;

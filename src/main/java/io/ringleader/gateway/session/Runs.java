@@ -7,8 +7,8 @@ import io.ringleader.gateway.transaction.Coordinator;
 import io.ringleader.gateway.transaction.TransactionPlan;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Failure;
-import io.ringleader.store.RunExecutor;
 import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.transaction.RunExecutor;
 import java.util.Arrays;
 import java.util.BitSet;
 

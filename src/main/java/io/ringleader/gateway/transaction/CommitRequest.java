@@ -7,7 +7,7 @@ import io.ringleader.budget.Budget;
 import io.ringleader.gateway.LockTimes;
 import io.ringleader.gateway.transaction.Coordinator.Client;
 import io.ringleader.memcached.Failure;
-import io.ringleader.store.Ballot.Outcome;
+import io.ringleader.store.transaction.Ballot.Outcome;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;

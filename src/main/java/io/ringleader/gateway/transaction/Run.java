@@ -1,11 +1,11 @@
 package io.ringleader.gateway.transaction;
 
 import io.ringleader.gateway.transaction.Coordinator.RunClient;
-import io.ringleader.store.Ballot.Outcome;
 import io.ringleader.store.command.TransactionCommands;
+import io.ringleader.store.transaction.Ballot.Outcome;
 
 /**
- * Pipelined commands that take effect together, see {@link io.ringleader.store.RunExecutor}. A run has only one attempt, and waits
+ * Pipelined commands that take effect together, see {@link io.ringleader.store.transaction.RunExecutor}. A run has only one attempt, and waits
  * for no lock. After an obstacle, its session sends the commands in another way.
  */
 final class Run extends CommitRequest {

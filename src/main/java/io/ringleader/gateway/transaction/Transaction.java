@@ -4,9 +4,9 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
-import io.ringleader.store.Ballot.Outcome;
 import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.Vote;
+import io.ringleader.store.transaction.Ballot.Outcome;
 
 /**
  * A transaction of a client. It begins one attempt after the other, until the votes give the client a verdict. All attempts count

@@ -6,7 +6,6 @@ import static io.ringleader.invariant.Invariant.require;
 import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Failure;
-import io.ringleader.store.Ballot.Outcome;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Notice;
 import io.ringleader.store.command.Op;
@@ -15,6 +14,7 @@ import io.ringleader.store.command.ResultReader;
 import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
 import io.ringleader.store.command.Vote;
+import io.ringleader.store.transaction.Ballot.Outcome;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  * can {@linkplain #withdraw withdraw} from its participants, so that they release its keys. It does so if a vote is late, or if it
  * waits and is <em>wounded</em>: an older transaction or a plain command waits for one of its keys. This prevents deadlocks.
  *
- * <p>You need two other files: {@link Vote} explains each answer, and {@link io.ringleader.store.Ballot} derives the outcome.
+ * <p>You need two other files: {@link Vote} explains each answer, and {@link io.ringleader.store.transaction.Ballot} derives the outcome.
  */
 final class TwoPhaseCommit implements ResultHandler {
     private static final byte NONE = 0;

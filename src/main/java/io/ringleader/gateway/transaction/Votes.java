@@ -1,8 +1,8 @@
 package io.ringleader.gateway.transaction;
 
-import io.ringleader.store.Ballot;
-import io.ringleader.store.Ballot.Outcome;
 import io.ringleader.store.command.Vote;
+import io.ringleader.store.transaction.Ballot;
+import io.ringleader.store.transaction.Ballot.Outcome;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;

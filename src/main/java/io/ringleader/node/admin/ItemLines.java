@@ -1,7 +1,7 @@
 package io.ringleader.node.admin;
 
-import io.ringleader.store.Item;
 import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.item.Item;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -7,11 +7,11 @@ import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Replies;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.store.CaptureItems;
-import io.ringleader.store.Item;
-import io.ringleader.store.ItemRecord;
-import io.ringleader.store.KeyRecord;
 import io.ringleader.store.SnapshotCapture;
 import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.item.Item;
+import io.ringleader.store.item.ItemRecord;
+import io.ringleader.store.item.KeyRecord;
 import java.nio.charset.StandardCharsets;
 
 /**

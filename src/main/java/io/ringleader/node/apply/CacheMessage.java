@@ -1,7 +1,7 @@
 package io.ringleader.node.apply;
 
-import io.ringleader.store.CachedItems;
 import io.ringleader.store.command.CachePrefixes;
+import io.ringleader.store.item.CachedItems;
 
 /** What nodes send each other about caches. */
 public sealed interface CacheMessage {

@@ -1,6 +1,6 @@
 package io.ringleader.node.apply;
 
-import io.ringleader.store.CachedItems;
+import io.ringleader.store.item.CachedItems;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

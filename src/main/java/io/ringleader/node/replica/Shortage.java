@@ -1,6 +1,6 @@
 package io.ringleader.node.replica;
 
-import io.ringleader.store.CachedItems;
+import io.ringleader.store.item.CachedItems;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;

@@ -9,7 +9,7 @@ import io.ringleader.cli.client.Members;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

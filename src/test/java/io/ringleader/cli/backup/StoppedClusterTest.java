@@ -17,7 +17,7 @@ import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.storage.DataDirectory;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.cli.client.ScriptedServer;
 import io.ringleader.ring.Ring;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

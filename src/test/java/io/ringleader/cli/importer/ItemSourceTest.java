@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.cli.client.ScriptedServer;
 import io.ringleader.cli.common.Input;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

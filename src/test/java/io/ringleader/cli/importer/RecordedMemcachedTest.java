@@ -9,7 +9,7 @@ import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.ScriptedServer;
 import io.ringleader.cli.importer.ItemReader.Found;
 import io.ringleader.config.HostPort;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

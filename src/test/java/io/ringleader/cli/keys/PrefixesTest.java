@@ -3,8 +3,8 @@ package io.ringleader.cli.keys;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.Item;
-import io.ringleader.store.KeyRecord;
+import io.ringleader.store.item.Item;
+import io.ringleader.store.item.KeyRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

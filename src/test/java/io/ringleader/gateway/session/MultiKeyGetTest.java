@@ -7,8 +7,8 @@ import io.ringleader.gateway.BatchResult;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.SessionHarness;
-import io.ringleader.store.ResultWriter;
 import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.execute.ResultWriter;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a session checks the answers to a get of several keys. The test answers for the replicas. */

@@ -7,7 +7,7 @@ import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
-import io.ringleader.store.StoreCounters.Counter;
+import io.ringleader.store.execute.StoreCounters.Counter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

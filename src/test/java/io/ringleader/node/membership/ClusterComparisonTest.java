@@ -7,7 +7,7 @@ import io.ringleader.node.OneThreadCluster;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.ReplicaComparison;
 import io.ringleader.store.CaptureItems;
-import io.ringleader.store.Item;
+import io.ringleader.store.item.Item;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Message;
 import io.ringleader.store.Command;
-import io.ringleader.store.StoreCounters;
+import io.ringleader.store.execute.StoreCounters;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.gateway.BatchResult;
 import io.ringleader.gateway.LockTimes;
 import io.ringleader.node.ClientSide;
-import io.ringleader.store.Unsettled;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.TransactionId;
 import io.ringleader.store.command.Vote;
+import io.ringleader.store.transaction.Unsettled;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -8,7 +8,7 @@ import io.ringleader.store.Command;
 import io.ringleader.store.Participant;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.Results;
-import io.ringleader.store.Unsettled;
+import io.ringleader.store.transaction.Unsettled;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

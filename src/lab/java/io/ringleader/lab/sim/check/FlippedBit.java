@@ -4,7 +4,7 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.store.CaptureItems;
-import io.ringleader.store.Item;
+import io.ringleader.store.item.Item;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;

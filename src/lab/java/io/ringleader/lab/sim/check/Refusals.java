@@ -5,7 +5,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.node.Node;
 import io.ringleader.ring.Ring;
-import io.ringleader.store.StoreCounters.Counter;
+import io.ringleader.store.execute.StoreCounters.Counter;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 

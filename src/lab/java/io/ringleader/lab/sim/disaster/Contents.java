@@ -1,17 +1,17 @@
 package io.ringleader.lab.sim.disaster;
 
 import io.ringleader.store.CaptureItems;
-import io.ringleader.store.Item;
-import io.ringleader.store.ItemRecord;
 import io.ringleader.store.LastVotes;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.SnapshotCapture;
-import io.ringleader.store.Unsettled;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
+import io.ringleader.store.item.Item;
+import io.ringleader.store.item.ItemRecord;
+import io.ringleader.store.transaction.Unsettled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.ring.Layout;
-import io.ringleader.store.ItemRecord;
+import io.ringleader.store.item.ItemRecord;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
