@@ -163,9 +163,12 @@ soak: build ## Run simulated clusters of random seeds on all cores (MINUTES=10)
 sim-coverage: build ## Show which branches and marks of the product random seeds do not reach (MINUTES=10)
 	@src/lab/bin/sim-coverage.sh $(MINUTES) $(ARGS)
 
+# Maven also succeeds if it skips the test, so the report decides.
+model-check: REPORT = target/surefire-reports/TEST-io.ringleader.lab.modelcheck.ModelCheckerTest.xml
 model-check: ## Visit all states of small clusters
-	record=$$(src/lab/bin/model-check-record.sh) && unset LARGE_WORLDS_ARE_CHECKED && \
-		$(MVN) "-DargLine=@src/lab/simulator.options -Xmx3g" -Dtest=ModelCheckerTest test && touch "$$record"
+	record=$$(src/lab/bin/model-check-record.sh) && unset LARGE_WORLDS_ARE_CHECKED && rm -f $(REPORT) && \
+		$(MVN) "-DargLine=@src/lab/simulator.options -Xmx3g" -Dtest=ModelCheckerTest test && \
+		grep -q '<testsuite .* skipped="0"' $(REPORT) && touch "$$record"
 
 mutants: test-classes ## Break the source in every way listed and show which test notices (ONLY=regex of names; TABLE=1: write the table of mutants and tests)
 	@$(LAB_WITH_TESTS).mutants.Trials --only=$(call typed,ONLY) $(if $(TABLE),--table) --seconds $(or $(SECONDS),0.5)

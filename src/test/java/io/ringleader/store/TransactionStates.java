@@ -279,7 +279,7 @@ final class TransactionStates {
             }
         }
         if (!actor.stopped) {
-            loseInterest(state, number);
+            withdraw(state, number);
         }
         return goesOn;
     }
@@ -288,7 +288,7 @@ final class TransactionStates {
      * Visits the steps without a message: the coordinator stops waiting for an answer, or an actor stops for good. Only
      * the last settler never stops.
      */
-    private void loseInterest(State state, int number) {
+    private void withdraw(State state, int number) {
         Actor actor = state.actors[number];
         if (number < settlers) {
             State next = state.copy();

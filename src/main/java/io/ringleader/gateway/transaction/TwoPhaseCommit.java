@@ -65,7 +65,7 @@ final class TwoPhaseCommit implements ResultHandler {
     private final Participant[] participants;
     /** Decides which of two transactions is older. */
     private final long startTime;
-    /** Groups of partitions. The attempt asks a group when all earlier groups have voted. */
+    /** Groups of partitions, which vote in turn. Slow partitions go first, so that no keys stay locked while they vote. */
     private final List<int[]> order;
 
     /** What all attempts of this gateway share, such as the router. */

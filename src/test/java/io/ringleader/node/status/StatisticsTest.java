@@ -88,8 +88,8 @@ class StatisticsTest {
                 null,
                 null,
                 null);
-        return new Statistics(new NodeParts(
-                        new ClusterOptions().changed(options -> {}),
+        return new Statistics(
+                new NodeParts(new ClusterOptions().changed(options -> {}),
                         null,
                         environment,
                         null,
