@@ -90,7 +90,7 @@ class RingOrdersTest {
 
     @Test
     void theNumberOfPartitionsStays() {
-        requireRefused(order(ring(2, options -> options.partitions = 8), ""), "the cluster has 4 partitions");
+        requireRefused(order(ring(2, options -> options.partitions = 8), ""), "but the cluster has 4.");
     }
 
     @Test

@@ -233,7 +233,7 @@ class SnapshotKeeperTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         new PartitionStore(3).beginCapture().encoder().writePiece(Long.MAX_VALUE, bytes::write);
         byte[] payload = bytes.toByteArray();
-        payload[VERSION_OFFSET] = 8;
+        payload[VERSION_OFFSET] = 9;
         try (SnapshotWriter writer = files.create(new SnapshotFiles.SnapshotId(3, POINT), VOTERS)) {
             writer.write(payload, 0, payload.length);
             writer.commit();
@@ -241,7 +241,7 @@ class SnapshotKeeperTest {
         assertThatThrownBy(() -> target.load(3, POINT))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(disk.describe("snapshots/3/"))
-                .hasMessageContaining("has format version 8; this release reads versions 5 to 7.")
+                .hasMessageContaining("has format version 9; this release reads versions 5 to 8.")
                 .hasMessageContaining("Start the release that wrote it.")
                 .hasMessageContaining("move this node's data directory away as a whole");
     }
