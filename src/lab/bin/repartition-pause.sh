@@ -55,7 +55,7 @@ stop_cluster
 for _ in 1 2 3; do
     start_cluster
     began=$(date +%s.%N)
-    bin/ringleader restore "$work/backup" --config "$config" > /dev/null
+    bin/ringleader restore "$work/backup" --config "$config" --old-is-gone > /dev/null
     since "$began" >> "$work/restore"
     measure_pause >> "$work/repartition" &
     prober=$!
