@@ -29,7 +29,8 @@ stop_cluster() {
 
 # Succeeds if the proxy answers a get that needs all partitions.
 serves() (
-    exec 2> /dev/null 3<> "/dev/tcp/127.0.0.1/$((port + 3000))"
+    exec 2> /dev/null
+    exec 3<> "/dev/tcp/127.0.0.1/$((port + 3000))" || exit
     printf 'get %s\r\n' "$(echo missing{1..300})" >&3
     read -r -t 10 answer <&3 && [[ $answer == END* ]]
 )

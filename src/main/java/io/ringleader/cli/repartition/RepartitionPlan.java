@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 public record RepartitionPlan(List<NodeReport> reports, Set<Integer> without, Closure wanted) {
     // Measured with two processors for three nodes, see docs/performance.md.
     private static final long START_SECONDS = 5;
-    private static final long BYTES_PER_SECOND = 80_000_000;
+    private static final long BYTES_PER_SECOND = 40_000_000;
     private static final long REPLICAS_PER_SECOND = 50;
 
     public enum Stage {
