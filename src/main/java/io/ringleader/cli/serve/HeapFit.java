@@ -82,7 +82,7 @@ record HeapFit(HeapLimits heap, long heapBytes, Limits configured, Sizing sizing
 
     private String advice(Machine machine) {
         long heapMiB = sizing == Sizing.LIMITED
-                ? Launch.fullHeapMiB(configured, storedBytes)
+                ? Launch.fullHeapMiB(configured, storedBytes, heap.partitions())
                 : Math.max(
                         heap.heapMiBFor(heap.configuredHeapBytes()),
                         asksForConnections() ? heap.heapMiBForConnections() : 0);

@@ -5,7 +5,12 @@ import static io.ringleader.cli.serve.Machine.MIB;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.Limits;
+import io.ringleader.storage.ClusterFile;
+import io.ringleader.storage.NextFiles;
+import io.ringleader.storage.disk.FileDisk;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -110,7 +115,19 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
             return Optional.empty();
         }
 
-        return Optional.of(fullHeapMiB(written, storedBytes.getAsLong()) * MIB);
+        return Optional.of(fullHeapMiB(written, storedBytes.getAsLong(), partitionsIn(node.data())) * MIB);
+    }
+
+    /** After a repartition, the same {@code -m} needs more heap. */
+    private static int partitionsIn(Path data) {
+        try {
+            return new NextFiles(new FileDisk(data))
+                    .clusterAtStart()
+                    .map(ClusterFile::partitions)
+                    .orElse(ClusterConfig.DEFAULT_PARTITIONS);
+        } catch (IOException e) {
+            return ClusterConfig.DEFAULT_PARTITIONS; // the node will say what is wrong
+        }
     }
 
     /**
@@ -118,9 +135,9 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
      *
      * @param storedBytes see {@link HeapNote}
      */
-    static long fullHeapMiB(Limits written, long storedBytes) {
+    static long fullHeapMiB(Limits written, long storedBytes, long partitions) {
         // Calculate as for a cache. Otherwise the items would borrow the room of the transactions.
-        HeapLimits limits = new HeapLimits(written, ClusterConfig.DEFAULT_PARTITIONS, 0, true);
+        HeapLimits limits = new HeapLimits(written, partitions, 0, true);
         long memoryBytes = written.memoryBytes();
         long neededBytes = Math.max(
                 limits.configuredHeapBytes(), memoryBytes + Math.min(memoryBytes * 2 / 5, SMALL_PAGES_EXTRA_BYTES));

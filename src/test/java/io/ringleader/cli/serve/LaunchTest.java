@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.budget.SpareHeap;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.Limits;
+import io.ringleader.storage.ClusterFile;
+import io.ringleader.storage.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,6 +102,13 @@ class LaunchTest {
         Files.createFile(data.resolve("identity"));
 
         assertThat(heapMiB(LARGE_MIB, "-m 64")).isEqualTo(LARGE_MIB * 6 / 10);
+    }
+
+    @Test
+    void theHeapGrowsWithThePartitionsOfTheData() throws IOException {
+        long usualMiB = heapMiB(LARGE_MIB, "-m 32");
+        new ClusterFile(5, 256, 1, true, new byte[0]).write(new FileDisk(data));
+        assertThat(heapMiB(LARGE_MIB, "-m 32")).isGreaterThan(usualMiB);
     }
 
     @Test
