@@ -89,7 +89,8 @@ class StatisticsTest {
                 null,
                 null);
         return new Statistics(
-                new NodeParts(new ClusterOptions().changed(options -> {}),
+                new NodeParts(
+                        new ClusterOptions().changed(options -> {}),
                         null,
                         environment,
                         null,
