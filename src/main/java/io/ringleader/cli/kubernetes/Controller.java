@@ -143,7 +143,10 @@ final class Controller {
             say(Level.INFO, "Waiting: " + wait.reason());
         } else if (step instanceof Action.WriteFile write) {
             release.writeFile(secret, write.file(), secret.file().isPresent() ? secret.peerSecret() : drawSecret());
-            say(Level.INFO, "Wrote the file for nodes " + write.file().ring().nodeIds() + ".");
+            RingRecord ring = write.file().ring();
+            say(
+                    Level.INFO,
+                    "Wrote the file for nodes " + ring.nodeIds() + ", with " + ring.partitions() + " partitions.");
             secret.file()
                     .flatMap(NodeFile::parse)
                     .ifPresent(before -> write.file().parse().ifPresent(after -> warnOfLargerValues(before, after)));
@@ -209,7 +212,7 @@ final class Controller {
         if (!outcome.missed().isEmpty()) {
             throw new CommandFailedException(
                     outcome.missed().stream().map(release.names()::pod).toList()
-                            + " have missed the repartition, and need empty disks. See \"More partitions\" in docs/kubernetes.md.");
+                            + " have missed the repartition, and need empty disks. See \"A node is lost during a repartition\" in docs/kubernetes-reference.md.");
         }
         say(Level.INFO, "The number of partitions is now " + outcome.ring().partitioning() + ".");
     }

@@ -20,13 +20,26 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Chooses the next step of the controller. This is a pure function of what is wanted and what is observed. */
 record NextStep(Wanted wanted, Observed seen) {
     Action choose() {
-        return seen.file()
+        Action step = seen.file()
                 .flatMap(file -> seen.ring().flatMap(ring -> finishRepartition(file, ring)))
                 .orElseGet(this::followValues);
+        return step instanceof Action.Wait wait ? namingSparedPods(wait) : step;
+    }
+
+    private Action namingSparedPods(Action.Wait wait) {
+        List<String> spared = outdatedAndDown()
+                .filter(this::isSpared)
+                .map(pod -> wanted.names().pod(pod.node()))
+                .toList();
+        return spared.isEmpty() || seen.set().podRevision().isEmpty()
+                ? wait
+                : new Action.Wait(wait.reason() + " The outdated pods " + spared
+                        + " stay, because a majority may need them. See \"Kubernetes\" in docs/limits.md.");
     }
 
     /**
@@ -137,27 +150,29 @@ record NextStep(Wanted wanted, Observed seen) {
         } else if (seen.set().podRevision().isEmpty()) {
             return Optional.of(new Action.Wait("Kubernetes has not noticed the change of the StatefulSet yet."));
         }
-        // The probe alone does not decide. Suppose a node still copies one partition: other partitions may need its
-        // vote.
-        // Silence proves nothing either, because the node may only be slow. A pod that crashes is WAITING between its
-        // tries.
+        return outdatedAndDown().filter(pod -> !isSpared(pod)).findFirst().map(Action.Delete::new);
+    }
+
+    /**
+     * The probe alone does not decide. Suppose a node still copies one partition: other partitions may need its vote. Silence
+     * proves nothing either, because the node may only be slow. A pod that crashes is WAITING between its tries.
+     */
+    private Stream<Pod> outdatedAndDown() {
         return seen.outdated().stream()
                 .filter(pod -> pod.phase() == Phase.WAITING
                         || (pod.phase() == Phase.STARTING
                                 && seen.answer(pod.node()).isPresent()))
-                .filter(pod -> !seen.serves(pod.node()))
-                .filter(pod -> !mayServeSoon(pod) || allOthersServe(pod))
-                .findFirst()
-                .map(Action.Delete::new);
+                .filter(pod -> !seen.serves(pod.node()));
     }
 
     /**
-     * Such a pod stays while a majority may need it. Suppose a rollout is stuck at its first pod, and the process of a second
-     * pod dies: the process would restart, but a new pod would be stuck, too. A running node may only lack its peers.
+     * A pod that may serve soon stays while a majority may need it. Suppose a rollout is stuck at its first pod, and the process
+     * of a second pod dies: the process would restart, but a new pod would be stuck, too. A running node may only lack its peers.
      */
-    private boolean mayServeSoon(Pod pod) {
-        return pod.isRestarting()
+    private boolean isSpared(Pod pod) {
+        boolean mayServeSoon = pod.isRestarting()
                 || (pod.phase() == Phase.STARTING && !seen.reports().stream().allMatch(NodeReport::isUp));
+        return mayServeSoon && !allOthersServe(pod);
     }
 
     private boolean allOthersServe(Pod pod) {

@@ -26,6 +26,8 @@ record Release(Api api, Names names, boolean readsZones) {
     private static final String ZONE = "topology.kubernetes.io/zone";
     /** Kubernetes starts a crashing container about four times in this time. */
     private static final Duration TIME_TO_RESTART = Duration.ofMinutes(1);
+    /** For a kubelet, a process that has run this long ends a crash loop. */
+    private static final Duration STABLE_RUN = Duration.ofMinutes(10);
 
     /** The chart creates the Secret without content, so applying the chart again keeps the content. */
     record Secret(String version, Optional<NodeFile> file, String peerSecret) {
@@ -117,21 +119,27 @@ record Release(Api api, Names names, boolean readsZones) {
     }
 
     /**
-     * A pod stops counting as restarting when a process has failed that began a minute after the pod was last ready, or was
-     * created. Both times come from the pod's status, so the controller needs neither a clock nor a memory.
+     * A pod stops counting as restarting when its starts still fail a minute after the last change of its conditions. All
+     * times come from the pod's status, so the controller needs neither a clock nor a memory.
+     *
+     * <p>"Ready" alone would count the downtime of a machine as failed starts: the control plane clears that condition when
+     * the machine falls silent, but the kubelet changes the other conditions only after the reboot.
      */
     static boolean isRestarting(Tree pod) {
         Tree container = pod.at("status", "containerStatuses").where("name", CONTAINER);
         Tree ended = container.at(container.has("state", "terminated") ? "state" : "lastState", "terminated");
-        Tree ready = pod.at("status", "conditions").where("type", "Ready");
-        if (!ended.has("startedAt") || !ready.has("lastTransitionTime")) {
+        Optional<Instant> lastChange = pod.at("status", "conditions").elements().stream()
+                .map(condition -> new Tree(condition).text("lastTransitionTime"))
+                .filter(time -> !time.isEmpty())
+                .map(Instant::parse)
+                .max(Instant::compareTo);
+        if (!ended.has("startedAt") || lastChange.isEmpty()) {
             return ended.has() || container.number("restartCount") > 0; // a rebooted machine may have lost the times
         }
-        Instant unreadySince = Instant.parse(ready.text("lastTransitionTime"));
+        Instant end = Instant.parse(ended.text(ended.has("finishedAt") ? "finishedAt" : "startedAt"));
         // If a process could not start at all, containerd reports a start in 1970.
-        boolean hasNeverRun = ended.text("startedAt").startsWith("1970") && ended.has("finishedAt");
-        return Instant.parse(ended.text(hasNeverRun ? "finishedAt" : "startedAt"))
-                .isBefore(unreadySince.plus(TIME_TO_RESTART));
+        Instant start = ended.text("startedAt").startsWith("1970") ? end : Instant.parse(ended.text("startedAt"));
+        return start.isBefore(lastChange.get().plus(TIME_TO_RESTART)) || end.isAfter(start.plus(STABLE_RUN));
     }
 
     private static long memoryBytes(Tree pod) {

@@ -63,6 +63,8 @@ class ChartTest {
                 "false | lastState: {terminated: {startedAt: '2027-01-01T12:01:10Z'}}",
                 "true  | lastState: {terminated: {startedAt: null}}",
                 "false | lastState: {terminated: {startedAt: '1970-01-01T00:00:00Z', finishedAt: '2027-01-01T12:01:10Z'}}",
+                "false | lastState: {terminated: {startedAt: '2027-01-01T13:00:00Z', finishedAt: '2027-01-01T13:02:00Z'}}",
+                "true  | lastState: {terminated: {startedAt: '2027-01-01T13:00:00Z', finishedAt: '2027-01-01T13:11:00Z'}}",
                 "true  | restartCount: 1"
             })
     void aPodRestartsUntilItsStartsHaveFailedForAMinute(boolean isRestarting, String container) {

@@ -196,6 +196,15 @@ class NextStepTest {
         assertThat(world.writes).hasExactlyElementsOfTypes(Action.Evict.class, Action.Delete.class);
     }
 
+    @Example
+    void theLogNamesAPodThatIsSpared() {
+        World world = new World().install(3);
+        world.image = World.BROKEN;
+        assertThat(world.settle()).asString().doesNotContain("outdated");
+        world.kill(2);
+        assertThat(world.step()).asString().contains("The outdated pods [cache-1] stay");
+    }
+
     enum Template {
         BROKEN(World.BROKEN),
         CRASHING(World.CRASHING),
@@ -215,10 +224,11 @@ class NextStepTest {
         World world = new World().install(nodes);
         world.image = template.image;
         for (int event = 0; event < 60; event++) {
-            switch (random.nextInt(7)) {
+            switch (random.nextInt(8)) {
                 case 0 -> world.kill(1 + random.nextInt(nodes));
                 case 1 -> world.image = template.image + random.nextInt(2);
                 case 2, 3 -> world.advancePods();
+                case 4 -> world.reboot(1 + random.nextInt(nodes), random.nextInt(600), random.nextInt(4));
                 default -> world.step();
             }
         }

@@ -38,9 +38,6 @@ final class World {
     /** With this image, nodes run and answer the controller, but do not reach each other. */
     static final String CUT_OFF = "cut off";
 
-    /** After this many failed starts, the status of a pod shows that it does not restart. */
-    private static final int TRIES = 4;
-
     private static final Names NAMES = new Names("cache", "db", true);
 
     final Map<Integer, Pod> pods = new TreeMap<>();
@@ -50,8 +47,7 @@ final class World {
     /** These nodes serve, but do not answer the controller in time. */
     final Set<Integer> slow = new HashSet<>();
 
-    /** For each uid of a pod whose process has ever ended: how many starts have failed since it was last ready. */
-    private final Map<String, Integer> failedStarts = new HashMap<>();
+    private final Map<String, PodStatus> statusByUid = new HashMap<>();
 
     final List<Action> writes = new ArrayList<>();
     IntFunction<Machine> scheduler = node -> new Machine("machine-" + node % 3, "zone-" + node % 3);
@@ -128,10 +124,13 @@ final class World {
         return step;
     }
 
-    /** A pod that has just been in a crash loop does not count, because nobody can know that its next start would succeed. */
+    private PodStatus status(Pod pod) {
+        return statusByUid.computeIfAbsent(pod.uid(), uid -> new PodStatus());
+    }
+
     private boolean couldRestart(Pod pod) {
         return placed != null
-                && failedStarts.getOrDefault(pod.uid(), TRIES) < TRIES
+                && status(pod).couldRestart()
                 && !dead.contains(pod.node())
                 && !pod.revision().startsWith(BROKEN)
                 && !isCutOff(pod.node());
@@ -152,7 +151,19 @@ final class World {
     void kill(int node) {
         if (pods.containsKey(node)
                 && Set.of(Phase.STARTING, Phase.READY).contains(pods.get(node).phase())) {
-            failedStarts.putIfAbsent(pods.get(node).uid(), 0);
+            status(pods.get(node)).endProcess();
+            enter(node, Phase.WAITING);
+        }
+    }
+
+    /** Reboots the machine of a ready node. Its first starts may fail, for example because the network is not up yet. */
+    void reboot(int node, int downSeconds, int failedStarts) {
+        Pod pod = pods.get(node);
+        if (pod != null && pod.phase() == Phase.READY) {
+            status(pod).reboot(downSeconds);
+            for (int start = 0; start < failedStarts; start++) {
+                status(pod).failToStart();
+            }
             enter(node, Phase.WAITING);
         }
     }
@@ -227,14 +238,14 @@ final class World {
                         node,
                         new Pod(node, "uid" + uids++, "", revision(), Phase.WAITING, false, "", machine, memoryBytes));
             } else if (dead.contains(node) || pod.revision().startsWith(CRASHING)) {
-                failedStarts.merge(pod.uid(), 1, Integer::sum);
+                status(pod).failToStart();
                 enter(node, Phase.WAITING);
             } else if (pod.revision().startsWith(BROKEN) || file.isEmpty()) {
                 enter(node, Phase.WAITING);
             } else if (pod.phase() == Phase.WAITING && file.get().ring().has(node)) {
                 enter(node, Phase.STARTING);
             } else if (pod.phase() == Phase.STARTING && ring != null && !behind.contains(node) && !isCutOff(node)) {
-                failedStarts.replace(pod.uid(), 0);
+                status(pod).becomeReady();
                 enter(node, Phase.READY);
             }
         }
@@ -260,7 +271,7 @@ final class World {
     private void enter(int node, Phase phase) {
         Pod pod = pods.get(node);
         String version = phase == pod.phase() ? pod.version() : "v" + uids++;
-        boolean isRestarting = failedStarts.getOrDefault(pod.uid(), TRIES) < TRIES;
+        boolean isRestarting = Release.isRestarting(status(pod).json());
         pods.put(
                 node,
                 new Pod(
