@@ -231,7 +231,7 @@ class ClusterEntryTest {
         ClusterConfig other = new ClusterOptions().changed(options -> options.partitions = 8);
         assertThatThrownBy(() -> new ClusterEntry(other, 1, disk, RANDOM))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessageContaining("was written with cluster.partitions = 4, and the configuration says 8");
+                .hasMessageContaining("cluster.partitions is 8, but the cluster has 4. Put the former number back");
     }
 
     @Test
