@@ -78,7 +78,9 @@ public final class RepartitionCommand extends Subcommand {
     private void announce(RepartitionPlan plan) {
         RingRecord now = plan.ring();
         out().println("The partitions change from " + now.partitioning() + " to "
-                + now.repartitioned(partitions, wantsPartitionKeys).partitioning() + ". The nodes have room for that.");
+                + now.repartitioned(partitions, wantsPartitionKeys).partitioning() + ".");
+        out().println(
+                        "The present items fit. Each added replica takes about 0.1 MiB of heap, so a nearly full node may refuse new items.");
         out().println("CLIENTS WILL GET ERRORS for about " + plan.pauseSeconds()
                 + " s. Each proxy ends, and its supervisor must start it again.");
         if (wantsPartitionKeys && !now.hasPartitionKeys()) {

@@ -2,6 +2,9 @@ package io.ringleader.cli.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.ClusterOptions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +24,19 @@ class DescriptorsTest {
                             .clientsMax(clients))
                     .isEqualTo(clients);
         }
+    }
+
+    @Test
+    void aRepartitionIsRefusedUntilTheDescriptorsAllowABackup() {
+        ClusterConfig config = new ClusterOptions().changed(options -> options.partitions = 16);
+        RingRecord next = config.ringRecord().repartitioned(1_024, false);
+        Descriptors few = Descriptors.of(1_024, 2, 0);
+        long needed = few.needed(next.partitions());
+
+        assertThat(Resources.obstacle(config, 1, next, 0, few, 4L << 30).orElseThrow())
+                .contains("needs " + needed, "ulimit -n");
+        assertThat(Resources.obstacle(config, 1, next, 0, Descriptors.of(needed, 2, 0), 4L << 30))
+                .isEmpty();
     }
 
     @Test
