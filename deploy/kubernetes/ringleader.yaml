@@ -1,6 +1,6 @@
 # A cluster of three nodes: kubectl apply -f ringleader.yaml
 # Before that: push the image, and put a long random peer_secret into the configuration.
-# Prefer the chart in deploy/helm. docs/kubernetes.md names three faults of this manifest, and has the steps for each change.
+# Prefer the chart in deploy/helm. docs/kubernetes-reference.md names three faults of this manifest, and has the steps for each change.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -86,7 +86,7 @@ metadata:
   labels: { app: ringleader }
 spec:
   serviceName: ringleader
-  replicas: 3 # as many as there are in the configuration. To change it, see docs/kubernetes.md
+  replicas: 3 # as many as there are in the configuration. To change it, see docs/kubernetes-reference.md
   updateStrategy: { type: RollingUpdate } # without this line, Kubernetes adds fields that OnDelete does not allow
   podManagementPolicy: Parallel # a new cluster begins to serve when all nodes are there
   selector:

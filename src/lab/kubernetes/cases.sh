@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Changes a cluster of the chart, with logins, in a "restricted" namespace, while an application in another namespace counts.
-# run.sh starts this script. Each argument names a case; without arguments, all cases run.
+# run.sh starts this script. Each argument names a case; without arguments, all cases run. The first case must be "install".
 # A case builds on the cases before it, so the first wrong case ends the test.
 # With TOOL=kubectl, each change is "helm template | kubectl apply". With KILL=1, the controller is killed again and again.
 # With TRUST=1, the application has no password, and its sidecar logs in for it.
@@ -19,11 +19,6 @@ within() { # SECONDS COMMAND...
         ((SECONDS < end)) || { echo "This did not succeed in time: ${*:2}" && return 1; }
         sleep 1
     done
-}
-in_pod() { # NAMESPACE.POD COMMAND...; "kubectl exec" would need a real kubelet
-    local enter
-    mapfile -d '' enter <"exec/$1"
-    "${enter[@]}" "${@:2}"
 }
 deliver() { # all values so far and these values, and perhaps --wait
     local values=(cache "$chart" --namespace db --set "$(paste -sd, values)${1:+,$1}")
@@ -44,18 +39,20 @@ identity() { of_pods metadata.uid && kubectl get secret cache -o 'jsonpath={.dat
 has_pods() { [[ $(of_pods metadata.name | wc -w) == "$1" ]]; }
 ring() { in_pod db.cache-0 ringleader ring $file; }
 has() { has_pods "$1" && [[ $(ring | grep -c '^zone = "zone-') == "$1" ]]; }
-in_step() { in_pod db.cache-0 ringleader status --upgrade --timeout 5000 --config $file >/dev/null; }
+in_step() { in_pod "${1:-db}.cache-0" ringleader status --upgrade --timeout 5000 --config $file >/dev/null; }
 logged() { tail -n "+$first_line" "$LOGS/db.controller" | grep -m 1 "$1"; }
-counted() { awk -v since="$1" '$1 >= since' "$LOGS/web.shop"; }
-has_counted() { [[ $(counted "$1" | tail -n "$2" | grep -c ' ok ') == "$2" ]]; }
+counted() { awk -v since="$1" '$1 >= since' "$LOGS/${2:-web}.shop"; }
+has_counted() { [[ $(counted "$1" "${3:-}" | tail -n "$2" | grep -c ' ok ') == "$2" ]]; } # SINCE TIMES [NAMESPACE]
 no_error() { within 400 has_counted "$EPOCHSECONDS" 20 && ! counted "$began" | grep -v ' ok '; }
 is_refused() { deliver "$1" && within 400 logged "Refused: .*$2"; }
 job() { kubectl wait job "$1" --for condition=complete --timeout 400s; }
-kill_process() { kill -KILL "$(sed -zn 3p "exec/$1" | tr -d '\0')"; } # NAMESPACE.POD
+kill_process() { kill "-${2:-KILL}" "$(sed -zn 3p "exec/$1" | tr -d '\0')"; } # NAMESPACE.POD [SIGNAL]
 printed() { # TEXT [NAMESPACE]: runs the first block of commands in the manual that has this text
     local block
-    block=$(awk -v RS= -v text="$1" '/^    / && index($0, text) { print; exit }' docs/kubernetes.md)
-    [[ -n $block ]]
+    block=$(awk -v RS= -v text="$1" '/^    / && index($0, text) { print; exit }' docs/kubernetes{,-reference}.md)
+    [[ -n $block ]] || return
+    block=${block//MACHINE/${machine:-}}
+    block=${block//=NEW/=ringleader:this}
     eval "${block// db/ ${2:-db}}"
 }
 users() { # the user "shop" is only for the application, so the nodes do not know it
@@ -89,6 +86,10 @@ end_of_outage() { # excuses the errors so far, but no wrong count
 }
 # shellcheck source=src/lab/kubernetes/installations.sh
 source "$here/installations.sh"
+# shellcheck source=src/lab/kubernetes/kubectl.sh
+source "$here/kubectl.sh"
+# shellcheck source=src/lab/kubernetes/plain-manifest.sh
+source "$here/plain-manifest.sh"
 
 case_install() {
     kubectl create namespace db
@@ -105,6 +106,17 @@ case_install() {
 case_every_value() { # the API server does not know the ServiceMonitor
     helm template all "$chart" --namespace db --values "$here/every-value.yaml" --set serviceMonitor.enabled=false |
         kubectl apply --dry-run=server --warnings-as-errors -f -
+}
+reports_health() { [[ $(printed 'logs deployment') == *'Done: Ring'*'16 of 16 partitions have all replicas in step'* ]]; }
+case_ask_why() { within 60 reports_health; }
+case_drain() { # the application has no Deployment that would replace its pod, so its machine stays
+    machine=$(machines -l $nodes | grep -v -m 1 "$(machines -n web shop)")
+    printed 'kubectl drain'
+    [[ $(machines -l $nodes) != *"$machine"* ]]
+    kubectl uncordon "$machine"
+    printed 'delete pod --force'
+    settle
+    within 400 in_step
 }
 case_same() {
     before=$(identity)
@@ -256,9 +268,10 @@ case_reinstall() { # the application gets errors meanwhile, but its counters sta
     end_of_outage
 }
 
-(($#)) || set -- install every-value same refusals more-partitions interrupted-repartition five machine-dies three rollback rollback-down \
-    second-thoughts setting broken-rollout restart-in-stuck-rollout larger-disks new-user change-while-down old-image lost-disk backup \
-    restore reinstall large-values two-in-one-zone cancel all-in-one-zone ipv6 ipv6-first dependency former-release former-dependency
+(($#)) || set -- install every-value ask-why drain same refusals more-partitions interrupted-repartition five machine-dies three rollback \
+    rollback-down second-thoughts setting broken-rollout restart-in-stuck-rollout larger-disks new-user change-while-down old-image lost-disk \
+    backup restore reinstall large-values two-in-one-zone cancel all-in-one-zone ipv6 ipv6-first dependency former-release former-dependency \
+    lost-in-repartition lost-majority plain-install plain-five plain-three plain-rollout
 touch "$LOGS"/{db.controller,web.shop}
 for name; do
     began=$EPOCHSECONDS first_line=$(($(wc -l <"$LOGS/db.controller") + 1))

@@ -117,3 +117,41 @@ case_former_dependency() { # only the names matter, so the image does not exist
     kubectl -n umbrella get statefulset shop
     remove umbrella
 }
+
+counts_again() { within 200 has_counted "$EPOCHSECONDS" 64 ruin; }
+case_lost_in_repartition() { # node 3 loses its disk in the outage
+    small_values
+    printed 'helm upgrade --install' ruin | application ruin shop
+    counts_again
+    machine=$(machines -n ruin cache-2)
+    kubectl cordon "$machine"
+    sed -i 's/partitions: 4/partitions: 32/' cache.yaml
+    printed allowOutage=true ruin &
+    upgrade=$!
+    timeout 400 grep -m 1 'Waiting for the last transactions' < <(tail -f "$LOGS/ruin.controller")
+    kill_process ruin.cache-2 STOP
+    crash -n ruin cache-2
+    within 400 grep 'The new partitions need all nodes' "$LOGS/ruin.controller"
+    printed '--without 3' ruin
+    counts_again
+    printed 'delete pvc data-cache-2' ruin
+    kubectl uncordon "$machine"
+    within 400 grep 'Wrote the file.*with 32 partitions' "$LOGS/ruin.controller"
+    kubectl -n ruin delete pod cache-2
+    within 400 in_step ruin
+    wait $upgrade
+    ! grep ' wrong ' "$LOGS/ruin.shop"
+}
+recover() { printed 'ringleader recover' ruin <<<yes; }
+case_lost_majority() {
+    crash -n ruin shop
+    kubectl -n ruin delete pvc data-cache-{1,2} --wait=false
+    crash -n ruin cache-{1,2}
+    within 60 kubectl -n ruin wait pod cache-{1,2} --for 'jsonpath={.status.phase}=Running'
+    if in_step ruin; then return 1; fi
+    within 100 recover
+    within 400 in_step ruin
+    [[ $(in_pod ruin.cache-1 ringleader keys --prefix shop: --config "$file" | grep -c 'shop:[0-9]') == 64 ]]
+    kubectl -n ruin wait pod -l "$nodes" --for condition=ready --timeout 200s
+    remove ruin
+}
