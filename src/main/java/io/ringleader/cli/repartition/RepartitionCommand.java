@@ -95,7 +95,8 @@ public final class RepartitionCommand extends Subcommand {
         if (ring.firstPartitions() == 0) {
             return;
         }
-        out().println("\nIf the nodes have a configuration file, change these values in it. They need no restart.\n");
+        out().println(
+                        "\nIf the nodes have a configuration file, add or change these values. The nodes need no restart.\n");
         out().println("    [cluster]\n    partitions = " + ring.partitions()
                 + (ring.hasPartitionKeys() ? "\n    partition_keys = true" : ""));
         out().println("    [ring]\n    version = " + ring.version() + "\n    first_partitions = "
