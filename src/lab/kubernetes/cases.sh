@@ -204,13 +204,16 @@ case_larger_disks() {
     [[ $(identity) == "$before" ]]
     [[ $(kubectl get statefulset/cache pvc/data-cache-{0,1,2} -o 'jsonpath={..requests.storage}') == '40Gi 40Gi 40Gi 40Gi' ]]
 }
+restart_counts() {
+    kubectl -n web get pod shop -o 'jsonpath={.status.initContainerStatuses[0].restartCount} {.status.containerStatuses[0].restartCount}'
+}
 case_new_user() {
-    before=$(kubectl -n web get pod shop -o 'jsonpath={..restartCount}')
+    before=$(restart_counts)
     users $'ann:apple\nbob:berry'
     change podAnnotations.users=second
     users bob:berry
     change podAnnotations.users=third
-    [[ $(kubectl -n web get pod shop -o 'jsonpath={..restartCount}') == "$before" ]]
+    [[ $(restart_counts) == "$before" ]]
 }
 case_large_values() {
     notes | grep 'limits: { memory: 256Mi }'
