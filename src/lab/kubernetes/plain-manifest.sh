@@ -2,7 +2,7 @@
 # The cases of cases.sh that follow the manual's steps for deploy/kubernetes.
 # shellcheck disable=SC2154,SC2317,SC2329 # cases.sh sets the variables, and calls the cases by their names
 
-use_plain() { sed 's/"db"/"plain"/' config >plain.config && KUBECONFIG=$RIG/plain.config; }
+use_plain() { sed 's/"db"/"plain"/' config >plain.config && export KUBECONFIG=$RIG/plain.config; }
 write_manifest() { # NODES VERSION
     local original=deploy/kubernetes/ringleader.yaml id
     {
