@@ -3,12 +3,16 @@ package io.ringleader.lab.sim.fault;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.storage.ClusterFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.function.Consumer;
 
 /**
  * A node restarts with a configuration file that differs from the other nodes' files, and later restarts with a correct
- * file. If the file would place keys in other partitions, the node must not start. If the file differs in a setting
- * that must be the same on all nodes, the other nodes must refuse the node. Any other difference must do no harm.
+ * file. If the file would place keys in other partitions, a node that has joined the cluster must not start. If the
+ * file differs in a setting that must be the same on all nodes, the other nodes must refuse the node. Any other
+ * difference must do no harm.
  */
 final class OtherConfiguration {
     /** A node with a damaged disk may refuse to start because of the damage, and the check would blame the file. */
@@ -36,13 +40,43 @@ final class OtherConfiguration {
         cluster.kill(node);
         ClusterConfig right = cluster.configurationOf(node);
         cluster.configure(node, drawn(scene, right, kind));
-        if (kind == Kind.PARTITIONS) {
+        if (kind != Kind.PARTITIONS) {
+            cluster.start(node);
+            hit.lasts("another configuration", () -> correct(scene, node));
+        } else if (hasJoined(cluster, node)) {
             cluster.requireRefusal(node);
             cluster.configure(node, right);
             hit.staysDown();
         } else {
+            int wrongNumber = cluster.configurationOf(node).partitions();
             cluster.start(node);
-            hit.lasts("another configuration", () -> correct(scene, node));
+            cluster.configure(node, right);
+            hit.lasts("another configuration", () -> requireNoJoinAndRestart(scene, node, wrongNumber));
+        }
+    }
+
+    private static void requireNoJoinAndRestart(Scene scene, int node, int wrongNumber) {
+        SimCluster cluster = scene.cluster();
+        if (cluster.isUp(node) && cluster.configurationInForce(node).partitions() == wrongNumber) {
+            if (cluster.node(node)
+                    .ring()
+                    .filter(ring -> ring.partitions() != wrongNumber)
+                    .isPresent()) {
+                throw cluster.failure("Node " + node + " has joined with a wrong number of partitions");
+            }
+            cluster.kill(node);
+            scene.start(node);
+        }
+    }
+
+    /** A node that has not joined cannot know the right number of partitions, so the other nodes must refuse it. */
+    private static boolean hasJoined(SimCluster cluster, int node) {
+        try {
+            return ClusterFile.read(cluster.disk(node).copy(0))
+                    .filter(file -> file.clusterId() != 0)
+                    .isPresent();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
