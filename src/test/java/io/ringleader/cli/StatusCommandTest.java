@@ -7,12 +7,16 @@ import io.ringleader.config.ConfigFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StatusCommandTest extends CommandHarness {
+    private static final int ALL_ROUNDS = Integer.MAX_VALUE;
+
     @TempDir
     Path directory;
 
@@ -24,6 +28,52 @@ class StatusCommandTest extends CommandHarness {
             case "stats ring" -> "STAT record " + Base64.getEncoder().encodeToString(ring) + "\r\nEND";
             default -> "END";
         };
+    }
+
+    /** The node reports that it leads the only partition once it has been asked {@code leaderlessRounds} times. */
+    private UnaryOperator<String> replica(int id, String standing, int leaderlessRounds) {
+        AtomicInteger rounds = new AtomicInteger();
+        return request -> request.equals("stats raft")
+                ? "STAT 0:role " + (rounds.getAndIncrement() < leaderlessRounds ? "follower" : "leader")
+                        + "\r\nSTAT 0:standing " + standing + "\r\nEND"
+                : node(id).apply(request);
+    }
+
+    private int status(int timeoutMillis, UnaryOperator<String> first, UnaryOperator<String> second) throws Exception {
+        try (ScriptedServer one = new ScriptedServer(first);
+                ScriptedServer two = new ScriptedServer(second)) {
+            String config = ScriptedServer.configOf("shop", one, two).replace("replicas = 1", "replicas = 2");
+            Path file = Files.writeString(directory.resolve("shop.toml"), config);
+            ring = ConfigFile.load(file).ringRecord().encode();
+            return run("status", "--config", file.toString(), "--timeout", Integer.toString(timeoutMillis));
+        }
+    }
+
+    @Test
+    void aLeadershipTransferIsNotReportedAsAnOutage() throws Exception {
+        assertThat(status(30_000, replica(1, "voter", 2), replica(2, "voter", ALL_ROUNDS)))
+                .isZero();
+        assertThat(out.toString()).contains("1 of 1 partitions have a leader").doesNotContain("recover");
+    }
+
+    @Test
+    void anElectionThatOutlastsTheTimeoutIsReported() throws Exception {
+        assertThat(status(300, replica(1, "voter", ALL_ROUNDS), replica(2, "voter", ALL_ROUNDS)))
+                .isOne();
+        assertThat(out.toString()).contains("partitions have a leader; not 0");
+    }
+
+    @Test
+    void aDeadNodeIsReportedWithoutAskingAgain() throws Exception {
+        assertThat(status(30_000, replica(1, "voter", 1), request -> null)).isOne();
+        assertThat(out.toString()).contains("1 of 2 nodes are up", "0 of 1 partitions have a leader");
+    }
+
+    @Test
+    void aLostQuorumIsReportedWithoutAskingAgain() throws Exception {
+        assertThat(status(30_000, replica(1, "voter", 1), replica(2, "learner", ALL_ROUNDS)))
+                .isOne();
+        assertThat(out.toString()).contains("0 of 1 partitions have a leader", "ringleader recover");
     }
 
     /** Without {@code moves_from}, the file may describe copies, whose ring names the real cluster. */

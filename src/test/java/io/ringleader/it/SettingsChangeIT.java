@@ -58,6 +58,11 @@ class SettingsChangeIT {
         return processes.ringleader(arguments).with(0);
     }
 
+    /** The timeout is longer than the default, because other tests may be using the machine. */
+    private String status() throws IOException {
+        return run("status", "--timeout", "30000", "--config", cluster.config());
+    }
+
     @Test
     void readsAndPrefixesChangeWhileANodeDies() throws Exception {
         cluster = ProcessCluster.started(processes, settings);
@@ -87,7 +92,7 @@ class SettingsChangeIT {
             assertThat(cluster.node(1).stats("settings"))
                     .containsEntry("reads", "index")
                     .containsEntry("cache_prefixes", "[]");
-            assertThat(run("status", "--config", cluster.config()))
+            assertThat(status())
                     .contains("The file of node 1 has cluster.reads = \"local\", but \"index\" is in force.")
                     .contains("ringleader apply " + cluster.config())
                     .doesNotContain("file of node 2");
@@ -127,7 +132,7 @@ class SettingsChangeIT {
                 node.stop();
                 node.start();
                 cluster.awaitReady();
-                run("status", "--config", cluster.config());
+                status();
                 awaitChecks(workers);
                 workers.join();
             }

@@ -199,6 +199,13 @@ public final class ClusterReport {
                                 && node.diskTrouble().isEmpty());
     }
 
+    /** Returns whether a partition has no leader, although no node is down and no quorum has lost its data. */
+    boolean expectsLeader() {
+        return nodes.stream().allMatch(NodeReport::isUp)
+                && adviceForLostData.isEmpty()
+                && partitions.stream().anyMatch(partition -> partition.leader() == 0);
+    }
+
     int partitions() {
         return partitions.size();
     }

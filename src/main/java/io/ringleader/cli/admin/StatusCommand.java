@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 public final class StatusCommand extends Subcommand {
     private static final long WATCH_MILLIS = 1_000;
+    private static final long RETRY_MILLIS = 50;
 
     @Option(names = "--config", paramLabel = "FILE", description = "The cluster's configuration file.")
     private Path file;
@@ -56,7 +58,7 @@ public final class StatusCommand extends Subcommand {
             names = "--timeout",
             paramLabel = "MILLIS",
             defaultValue = "1000",
-            description = "How long to wait for a node (${DEFAULT-VALUE}).")
+            description = "How long to wait for a node, or for an election (${DEFAULT-VALUE}).")
     private int timeoutMillis;
 
     @Option(names = "--json", description = "Write one line of JSON instead.")
@@ -136,11 +138,27 @@ public final class StatusCommand extends Subcommand {
                 .toList();
     }
 
+    /**
+     * Asks again while an election may be in progress, until the timeout. A healthy cluster transfers leaderships, for
+     * example after a restart, and during a transfer no node may report that it leads.
+     */
+    private List<NodeReport> askUntilElected(Question question) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (true) {
+            List<NodeReport> nodes = file == null
+                    ? NodeTarget.ask(question.targets(), question.login(), timeoutMillis)
+                    : askCluster(question);
+            boolean isLate = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= timeoutMillis;
+            if (isLate || !new ClusterReport(nodes, question.ring()).expectsLeader()) {
+                return nodes;
+            }
+            Thread.sleep(RETRY_MILLIS);
+        }
+    }
+
     /** Asks all nodes and prints the result. Returns whether the cluster is healthy. */
     private boolean show(Question question) throws ConfigException, InterruptedException {
-        List<NodeReport> nodes = file == null
-                ? NodeTarget.ask(question.targets(), question.login(), timeoutMillis)
-                : askCluster(question);
+        List<NodeReport> nodes = askUntilElected(question);
         ClusterReport report = new ClusterReport(nodes, question.ring());
         if (partition != null && report.partitions() > 0 && (partition < 0 || partition >= report.partitions())) {
             throw new CommandFailedException(
