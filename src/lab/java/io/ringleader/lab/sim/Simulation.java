@@ -391,6 +391,7 @@ public final class Simulation {
         stopClients();
         scene.operators().awaitLateRings();
         scene.operators().putAwayUnaware();
+        scene.operators().restartRefusedMembers();
         cluster.awaitLeaders().awaitPlacement();
         scene.operators().renewFilesOfLostRings();
         if (cluster.ring().version() > 1) {

@@ -5,6 +5,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.repartition.NextCluster;
 import io.ringleader.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -192,6 +193,49 @@ public final class Operators {
                             ring.has(node)
                                     ? ring
                                     : ring.withVersion(ring.version() + 1).withNodes(ring.replicas(), members)));
+        }
+    }
+
+    /**
+     * A node that has missed a repartition must refuse a file with the new partitions. The operator then follows the manual:
+     * a member gets its former file, so that the repartition can finish, and a removed node gets an empty directory.
+     */
+    void handleMissedRepartition(int node) {
+        if (!cluster.isBehind(node)) {
+            return;
+        }
+        RingRecord file = cluster.configurationOf(node).ringRecord();
+        NextCluster.ringAtStart(cluster.disk(node).copy(0))
+                .filter(stored -> file.descendsFrom(stored)
+                        && stored.partitioningMistake(file).isPresent())
+                .ifPresent(stored -> {
+                    cluster.mayFail(node);
+                    if (cluster.start(node)) {
+                        throw cluster.failure("Node " + node + " has started with the file of other partitions");
+                    } else if (stored.has(node)) {
+                        cluster.configure(node, cluster.file(stored));
+                    } else {
+                        empty(node);
+                    }
+                });
+    }
+
+    /**
+     * Restarts each empty member that cannot join without an operator: its file is from before a repartition, or it may have
+     * met a second process with its id.
+     */
+    public void restartRefusedMembers() {
+        RingRecord ring = cluster.ring();
+        for (int node : ring.nodeIds()) {
+            if (cluster.isUp(node) && cluster.node(node).ring().isEmpty()) {
+                RingRecord file = cluster.configurationInForce(node).ringRecord();
+                if (ring.partitioningMistake(file).isPresent()
+                        || scene.troublesOf(node, 0).stream().anyMatch(trouble -> trouble.isSecondProcessOf(node))) {
+                    cluster.kill(node);
+                    cluster.configure(node, cluster.file(ring));
+                    scene.start(node);
+                }
+            }
         }
     }
 

@@ -175,6 +175,7 @@ public final class Scene {
             return;
         }
         operators.renewUselessFile(node);
+        operators.handleMissedRepartition(node);
         boolean damaged = !atlas.isWhole(node);
         if (damaged) {
             cluster.mayFail(node);
