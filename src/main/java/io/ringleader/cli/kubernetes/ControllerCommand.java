@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.Base64;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -52,7 +53,8 @@ public final class ControllerCommand extends Subcommand {
     public Integer call() throws IOException, InterruptedException {
         Names names = new Names(release, namespace, ListenAddress.hasIpv6());
         Api api = Api.ofThisPod(System.getenv());
-        Controller controller = new Controller(new Release(api, names, readsZones), new SecureRandom());
+        Controller controller =
+                new Controller(new Release(api, names, readsZones, InstantSource.system()), new SecureRandom());
         String toml = new String(Base64.getDecoder().decode(settings), StandardCharsets.UTF_8);
         while (true) {
             // Check again each time, because the file of the users may change.

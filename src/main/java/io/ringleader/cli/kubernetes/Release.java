@@ -9,17 +9,19 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Reads and writes the Kubernetes objects of one release of the chart. Each write names the version that was read.
  *
  * @param readsZones whether the controller has the right to read the labels of machines
  */
-record Release(Api api, Names names, boolean readsZones) {
+record Release(Api api, Names names, boolean readsZones, InstantSource clock) {
     private static final String CHECKSUM = "ringleader/values";
     private static final String FILE_REVISION = "ringleader/file-revision";
     private static final String CONTAINER = "ringleader";
@@ -28,6 +30,8 @@ record Release(Api api, Names names, boolean readsZones) {
     private static final Duration TIME_TO_RESTART = Duration.ofMinutes(1);
     /** For a kubelet, a process that has run this long ends a crash loop. */
     private static final Duration STABLE_RUN = Duration.ofMinutes(10);
+    /** Twice the longest pause that a kubelet makes between two starts. */
+    private static final Duration TIME_WITHOUT_PROCESS = Duration.ofMinutes(10);
 
     /** The chart creates the Secret without content, so applying the chart again keeps the content. */
     record Secret(String version, Optional<NodeFile> file, String peerSecret) {
@@ -99,7 +103,7 @@ record Release(Api api, Names names, boolean readsZones) {
                 pod.text("metadata", "resourceVersion"),
                 pod.text("metadata", "labels", "controller-revision-hash"),
                 phase(pod),
-                isRestarting(pod),
+                isRestarting(pod, clock.instant()),
                 pod.text("status", "podIP"),
                 machine(pod.text("spec", "nodeName")),
                 memoryBytes(pod)));
@@ -119,27 +123,35 @@ record Release(Api api, Names names, boolean readsZones) {
     }
 
     /**
-     * A pod stops counting as restarting when its starts still fail a minute after the last change of its conditions. All
-     * times come from the pod's status, so the controller needs neither a clock nor a memory.
+     * A pod stops counting as restarting when its starts still fail a minute after the last change of its conditions, or
+     * when no process starts at all, for example because its image is gone. The pod's status has all times of the past, so the
+     * controller needs no memory.
      *
      * <p>"Ready" alone would count the downtime of a machine as failed starts: the control plane clears that condition when
      * the machine falls silent, but the kubelet changes the other conditions only after the reboot.
      */
-    static boolean isRestarting(Tree pod) {
+    static boolean isRestarting(Tree pod, Instant now) {
         Tree container = pod.at("status", "containerStatuses").where("name", CONTAINER);
         Tree ended = container.at(container.has("state", "terminated") ? "state" : "lastState", "terminated");
         Optional<Instant> lastChange = pod.at("status", "conditions").elements().stream()
-                .map(condition -> new Tree(condition).text("lastTransitionTime"))
-                .filter(time -> !time.isEmpty())
-                .map(Instant::parse)
+                .flatMap(condition -> time(new Tree(condition), "lastTransitionTime").stream())
                 .max(Instant::compareTo);
-        if (!ended.has("startedAt") || lastChange.isEmpty()) {
+        Instant lastEvent = Stream.concat(lastChange.stream(), time(ended, "finishedAt").stream())
+                .max(Instant::compareTo)
+                .orElse(now);
+        if (!container.has("state", "running") && now.isAfter(lastEvent.plus(TIME_WITHOUT_PROCESS))) {
+            return false;
+        } else if (!ended.has("startedAt") || lastChange.isEmpty()) {
             return ended.has() || container.number("restartCount") > 0; // a rebooted machine may have lost the times
         }
         Instant end = Instant.parse(ended.text(ended.has("finishedAt") ? "finishedAt" : "startedAt"));
         // If a process could not start at all, containerd reports a start in 1970.
         Instant start = ended.text("startedAt").startsWith("1970") ? end : Instant.parse(ended.text("startedAt"));
         return start.isBefore(lastChange.get().plus(TIME_TO_RESTART)) || end.isAfter(start.plus(STABLE_RUN));
+    }
+
+    private static Optional<Instant> time(Tree parent, String name) {
+        return Optional.of(parent.text(name)).filter(text -> !text.isEmpty()).map(Instant::parse);
     }
 
     private static long memoryBytes(Tree pod) {

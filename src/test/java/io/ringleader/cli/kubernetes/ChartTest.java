@@ -9,6 +9,7 @@ import io.ringleader.config.Schema;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,8 +69,28 @@ class ChartTest {
                 "true  | restartCount: 1"
             })
     void aPodRestartsUntilItsStartsHaveFailedForAMinute(boolean isRestarting, String container) {
+        assertThat(isRestartingAt("12:02", container)).isEqualTo(isRestarting);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "true  | 12:09 | lastState: {terminated: {startedAt: '2027-01-01T08:00:00Z'}}",
+                "false | 12:11 | lastState: {terminated: {startedAt: '2027-01-01T08:00:00Z'}}",
+                "false | 12:11 | restartCount: 1",
+                "true  | 15:00 | state: {running: {}}, restartCount: 1",
+                "true  | 13:09 | lastState: {terminated: {startedAt: '2027-01-01T12:00:00Z', finishedAt: '2027-01-01T13:00:00Z'}}",
+                "false | 13:11 | lastState: {terminated: {startedAt: '2027-01-01T12:00:00Z', finishedAt: '2027-01-01T13:00:00Z'}}"
+            })
+    void aPodRestartsUntilItHasHadNoProcessForTenMinutes(boolean isRestarting, String time, String container) {
+        assertThat(isRestartingAt(time, container)).isEqualTo(isRestarting);
+    }
+
+    private static boolean isRestartingAt(String time, String container) {
         String pod = "{status: {conditions: [{type: Ready, lastTransitionTime: '2027-01-01T12:00:00Z'}],"
                 + " containerStatuses: [{name: ringleader, " + container + "}]}}";
-        assertThat(Release.isRestarting(new Tree(JsonParser.parseString(pod)))).isEqualTo(isRestarting);
+        return Release.isRestarting(
+                new Tree(JsonParser.parseString(pod)), Instant.parse("2027-01-01T" + time + ":00Z"));
     }
 }

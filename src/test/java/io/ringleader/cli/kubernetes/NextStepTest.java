@@ -83,7 +83,7 @@ class NextStepTest {
 
     private static void disturb(World world, Random random) {
         int node = 1 + random.nextInt(6);
-        switch (random.nextInt(13)) {
+        switch (random.nextInt(14)) {
             case 0 -> world.dead.add(node);
             case 1 -> world.behind.add(node);
             case 2 -> world.pods.remove(node);
@@ -94,6 +94,7 @@ class NextStepTest {
             case 5 -> world.slow.add(node);
             case 6 -> world.scale(node - 1);
             case 7, 8 -> world.kill(node);
+            case 9 -> world.retireImage();
             default -> world.revive();
         }
     }
@@ -253,6 +254,22 @@ class NextStepTest {
         world.image = "corrected";
         world.settle();
         assertThat(world.serving()).hasSize(2);
+    }
+
+    @Property
+    void correctedValuesHealPodsThatHaveServedButCannotGetTheirImageAgain(
+            @ForAll @IntRange(min = 1, max = 3) int stopped, @ForAll boolean reboots) {
+        World world = new World().install(3);
+        world.retireImage();
+        for (int node = 1; node <= stopped; node++) {
+            if (reboots) {
+                world.reboot(node, 120, 0);
+            } else {
+                world.kill(node);
+            }
+        }
+        world.image = "corrected";
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
     }
 
     private static World withAllPodsOf(String image) {

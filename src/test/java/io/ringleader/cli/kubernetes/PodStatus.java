@@ -28,6 +28,12 @@ final class PodStatus {
         endProcess();
     }
 
+    /** Lets the longest back-off of a kubelet pass, in which the kubelet fails to create a container. No process starts. */
+    void failToCreateContainer() {
+        now = now.plusSeconds(300);
+        failedStarts += 2;
+    }
+
     /** The control plane marks a ready pod as unready at once, but the kubelet reports only after the downtime. */
     void reboot(int downSeconds) {
         endProcess();
@@ -41,10 +47,15 @@ final class PodStatus {
         return !lastState.equals("{}") && failedStarts < 4;
     }
 
-    Tree json() {
+    Instant now() {
+        return now;
+    }
+
+    Tree json(boolean isRunning) {
         return new Tree(JsonParser.parseString("{status: {conditions: ["
                 + "{type: Ready, lastTransitionTime: '" + readyChanged + "'},"
                 + "{type: ContainersReady, lastTransitionTime: '" + containersChanged + "'}],"
-                + "containerStatuses: [{name: ringleader, lastState: " + lastState + "}]}}"));
+                + "containerStatuses: [{name: ringleader, state: {" + (isRunning ? "running" : "waiting") + ": {}},"
+                + "lastState: " + lastState + "}]}}"));
     }
 }

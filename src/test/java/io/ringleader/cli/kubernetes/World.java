@@ -47,6 +47,9 @@ final class World {
     /** These nodes serve, but do not answer the controller in time. */
     final Set<Integer> slow = new HashSet<>();
 
+    /** These pods need an image or a Secret that is gone. Their processes keep running, but cannot restart. */
+    private final Set<String> uidsWithoutImage = new HashSet<>();
+
     private final Map<String, PodStatus> statusByUid = new HashMap<>();
 
     final List<Action> writes = new ArrayList<>();
@@ -168,6 +171,11 @@ final class World {
         }
     }
 
+    /** Deletes the image of the present pods from its registry. */
+    void retireImage() {
+        pods.values().forEach(pod -> uidsWithoutImage.add(pod.uid()));
+    }
+
     List<Integer> serving() {
         return pods.keySet().stream().filter(this::serves).toList();
     }
@@ -237,10 +245,13 @@ final class World {
                 pods.put(
                         node,
                         new Pod(node, "uid" + uids++, "", revision(), Phase.WAITING, false, "", machine, memoryBytes));
+            } else if (pod.phase() == Phase.WAITING && !hasImage(pod)) {
+                status(pod).failToCreateContainer();
+                enter(node, Phase.WAITING);
             } else if (dead.contains(node) || pod.revision().startsWith(CRASHING)) {
                 status(pod).failToStart();
                 enter(node, Phase.WAITING);
-            } else if (pod.revision().startsWith(BROKEN) || file.isEmpty()) {
+            } else if (file.isEmpty()) {
                 enter(node, Phase.WAITING);
             } else if (pod.phase() == Phase.WAITING && file.get().ring().has(node)) {
                 enter(node, Phase.STARTING);
@@ -261,6 +272,11 @@ final class World {
         }
     }
 
+    private boolean hasImage(Pod pod) {
+        return !uidsWithoutImage.contains(pod.uid())
+                && (!pod.revision().startsWith(BROKEN) || pod.revision().startsWith(CRASHING));
+    }
+
     void moveReplicas() {
         if (ring != null && ring.nodeIds().stream().allMatch(node -> serves(node) && node <= size)) {
             placed = ring.ring();
@@ -271,7 +287,8 @@ final class World {
     private void enter(int node, Phase phase) {
         Pod pod = pods.get(node);
         String version = phase == pod.phase() ? pod.version() : "v" + uids++;
-        boolean isRestarting = Release.isRestarting(status(pod).json());
+        boolean isRestarting = Release.isRestarting(
+                status(pod).json(phase != Phase.WAITING), status(pod).now());
         pods.put(
                 node,
                 new Pod(
