@@ -70,6 +70,11 @@ public final class NodeProbe {
         return peers.isReached(node);
     }
 
+    /** Returns whether this process stays out of the cluster, because another process has its id. */
+    public boolean isReplaced() {
+        return peers.isReplaced();
+    }
+
     public boolean hasReplica(int partition) {
         return parts.raft().group(partition) != null;
     }

@@ -209,10 +209,8 @@ public final class Operators {
                 .filter(stored -> file.descendsFrom(stored)
                         && stored.partitioningMistake(file).isPresent())
                 .ifPresent(stored -> {
-                    cluster.mayFail(node);
-                    if (cluster.start(node)) {
-                        throw cluster.failure("Node " + node + " has started with the file of other partitions");
-                    } else if (stored.has(node)) {
+                    cluster.requireRefusal(node);
+                    if (stored.has(node)) {
                         cluster.configure(node, cluster.file(stored));
                     } else {
                         empty(node);
@@ -221,8 +219,8 @@ public final class Operators {
     }
 
     /**
-     * Restarts each empty member that cannot join without an operator: its file is from before a repartition, or it may have
-     * met a second process with its id.
+     * Restarts each empty member that cannot join without an operator: its file is from before a repartition, or it reports
+     * that a second process has taken its id.
      */
     public void restartRefusedMembers() {
         RingRecord ring = cluster.ring();
@@ -230,7 +228,7 @@ public final class Operators {
             if (cluster.isUp(node) && cluster.node(node).ring().isEmpty()) {
                 RingRecord file = cluster.configurationInForce(node).ringRecord();
                 if (ring.partitioningMistake(file).isPresent()
-                        || scene.troublesOf(node, 0).stream().anyMatch(trouble -> trouble.isSecondProcessOf(node))) {
+                        || cluster.probe(node).isReplaced()) {
                     cluster.kill(node);
                     cluster.configure(node, cluster.file(ring));
                     scene.start(node);
