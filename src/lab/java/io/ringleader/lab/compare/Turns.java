@@ -138,7 +138,8 @@ final class Turns {
         return conditions.steal()
                 + (stillCompiling.isEmpty()
                         ? ""
-                        : "Still compiling at the end of a warm-up: " + String.join("; ", stillCompiling) + ".\n")
+                        : "Java was still compiling when the warm-up of \"" + String.join("\" and \"", stillCompiling)
+                                + "\" ended.\n")
                 + (clockLibrary.isPresent() ? "" : "Idle systems in Java were not frozen.\n");
     }
 
