@@ -81,7 +81,7 @@ class StatusCommandTest extends CommandHarness {
     @CsvSource({"moves_from = 1, 2 of 2 nodes are up", "'', 1 of 2 nodes are up"})
     void onlyDuringAMoveIsANodeAlsoAskedAtItsOldAddress(String move, String expected) throws Exception {
         try (ScriptedServer left = new ScriptedServer(request -> null);
-                ScriptedServer moved = new ScriptedServer(node(1));
+                ScriptedServer moved = new ScriptedServer(replica(1, "voter", 0));
                 ScriptedServer unmoved = new ScriptedServer(node(2));
                 ScriptedServer future = new ScriptedServer(request -> null)) {
             Path file = directory.resolve("new.toml");
