@@ -1,9 +1,10 @@
 #!/bin/bash
 # Keeps what this release writes to disk, for the tests of all later releases:
-#   COMMIT.zip            the data directory of a single node with snapshots and a log, and a backup
-#   COMMIT/cluster.zip    the data directories of three nodes
-#   COMMIT/cache.zip      the data directory of a single node that has evicted items and reused files of its log, and a backup
-#   COMMIT/trash.zip      the data directory of a single node with applied settings and a flush in its trash, and its stale file
+#   COMMIT.zip                the data directory of a single node with snapshots and a log, and a backup
+#   COMMIT/cluster.zip        the data directories of three nodes
+#   COMMIT/repartitioned.zip  the same three nodes after a repartition that has switched partition keys on
+#   COMMIT/cache.zip          the data directory of a single node that has evicted items and reused files of its log, and a backup
+#   COMMIT/trash.zip          the data directory of a single node with applied settings and a flush in its trash, and its stale file
 #   make release-files
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
@@ -70,12 +71,15 @@ archive --create --no-manifest --file "$to" -C "$work" data -C "$work" kept.back
 cluster=$work/cluster
 mkdir -p "$cluster" "$releases/$commit"
 (cd "$cluster" && archive --extract --file "$releases/27d0ef0/cluster.zip" cluster.toml items.json)
-nodes=()
-for id in 1 2 3; do
-    bin/ringleader serve --config "$cluster/cluster.toml" --node $id >"$work/log$id" &
-    nodes+=($!)
-done
-until bin/ringleader status --config "$cluster/cluster.toml" >/dev/null 2>&1; do sleep 0.2; done
+start_cluster() {
+    nodes=()
+    for id in 1 2 3; do
+        bin/ringleader serve --config "$cluster/cluster.toml" --node $id >"$work/log$id" &
+        nodes+=($!)
+    done
+    until bin/ringleader status --config "$cluster/cluster.toml" >/dev/null 2>&1; do sleep 0.2; done
+}
+start_cluster
 while read -r key && read -r flags && read -r exptime && read -r value && read -r _; do
     key=${key#\"} value=${value//\"/}
     base64 -d <<<"$value" >"$work/value"
@@ -90,6 +94,15 @@ test "$(grep -c STORED <&3)" = 601
 kill -KILL "${nodes[@]}"
 wait "${nodes[@]}" 2>/dev/null || true
 archive --create --no-manifest --file "$releases/$commit/cluster.zip" -C "$cluster" .
+
+# The cluster goes from 4 to 8 partitions, and keeps its old files. Then a transaction with a name writes into the new log.
+start_cluster
+bin/ringleader repartition --config "$cluster/cluster.toml" --partitions 8 --partition-keys --yes
+transaction='once order:{17} 0\r\nset cart:{17} 0 0 4\r\nfull\r\nset name:{17} 0 0 3\r\nann\r\n'
+port=27601 say "append ringleader:transaction 0 0 $(printf '%b' "$transaction" | wc -c)\r\n$transaction\r\n" | grep ^STORED
+kill -KILL "${nodes[@]}"
+wait "${nodes[@]}" 2>/dev/null || true
+archive --create --no-manifest --file "$releases/$commit/repartitioned.zip" -C "$cluster" .
 
 # A node gets many more cached items than its memory holds. It continues until a segment of its log reuses the
 # file of an earlier segment, and so has old records behind its end. EarlierReleasesTest checks that the archive has all this.

@@ -27,6 +27,14 @@ public final class KeptFiles {
     }
 
     /**
+     * Returns an archive of the {@link #cluster} after a repartition to eight partitions with partition keys. A transaction
+     * with the name <code>order:{17}</code> has then set <code>cart:{17}</code>. Releases before 1.0.0 have none.
+     */
+    static Path repartitioned(String commit) {
+        return RELEASES.resolve(commit).resolve("repartitioned.zip");
+    }
+
+    /**
      * Returns an archive with {@code data} and {@code kept.backup} of a single node that was killed. The node has
      * evicted items with the prefix {@code page:}, and has reused the file of a segment. Releases before 0.4.0 have none.
      */

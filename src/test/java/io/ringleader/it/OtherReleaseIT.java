@@ -24,6 +24,10 @@ class OtherReleaseIT {
         return KeptFiles.ofAllReleases();
     }
 
+    static List<EarlierRelease> releasesWithRepartitions() {
+        return EarlierRelease.since("1.0.0");
+    }
+
     static List<EarlierRelease> releasesWithTrash() {
         return EarlierRelease.since("0.5.0");
     }
@@ -89,8 +93,28 @@ class OtherReleaseIT {
     @MethodSource("io.ringleader.it.EarlierRelease#all")
     @Timeout(300)
     void aClusterGoesOnWithAllItemsOfAnEarlierOne(EarlierRelease release) throws Exception {
-        ProcessCluster cluster = ProcessCluster.ofEarlierRelease(processes, release.commit(), Map.of())
+        requireAllItems(ProcessCluster.ofEarlierRelease(processes, KeptFiles.cluster(release.commit()), Map.of())
+                .start());
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithRepartitions")
+    @Timeout(300)
+    void aRepartitionedClusterGoesOnWithAllItemsAndNames(EarlierRelease release) throws IOException {
+        Map<String, Object> settings = Map.of(
+                "cluster.partitions", 8, "cluster.partition_keys", true, "ring.version", 2, "ring.first_partitions", 4);
+        ProcessCluster cluster = ProcessCluster.ofEarlierRelease(
+                        processes, KeptFiles.repartitioned(release.commit()), settings)
                 .start();
+        requireAllItems(cluster);
+        try (SocketClient client = cluster.node(1).connect()) {
+            String repeated = "once order:{17} 0\r\ndelete cart:{17}\r\n";
+            assertThat(client.store("append", "ringleader:transaction", repeated)).isEqualTo("STORED");
+            assertThat(client.get("cart:{17}")).contains("full");
+        }
+    }
+
+    private static void requireAllItems(ProcessCluster cluster) throws IOException {
         EarlierItems items = EarlierItems.read(cluster.directory.resolve("items.json"));
         for (ProcessNode node : cluster.nodes) {
             try (SocketClient client = node.connect()) {

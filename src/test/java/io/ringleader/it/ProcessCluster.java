@@ -83,8 +83,8 @@ final class ProcessCluster {
                     config,
                     processes));
         }
-        Map<String, Object> all = new HashMap<>(settings);
-        all.putAll(Map.of("cluster.name", "\"earlier\"", "cluster.partitions", 4));
+        Map<String, Object> all = new HashMap<>(Map.of("cluster.name", "\"earlier\"", "cluster.partitions", 4));
+        all.putAll(settings);
         writeConfig(config, all);
         ring = readRing(config);
     }
@@ -99,10 +99,10 @@ final class ProcessCluster {
     }
 
     /** Three nodes that are not started. They have the data of an earlier release, with the {@link EarlierItems}. */
-    static ProcessCluster ofEarlierRelease(Processes processes, String commit, Map<String, Object> settings)
+    static ProcessCluster ofEarlierRelease(Processes processes, Path archive, Map<String, Object> settings)
             throws IOException {
         Path kept = processes.directory();
-        KeptFiles.unpack(KeptFiles.cluster(commit), kept);
+        KeptFiles.unpack(archive, kept);
         Ports.awaitEarlierCluster();
         return new ProcessCluster(processes, kept, settings);
     }

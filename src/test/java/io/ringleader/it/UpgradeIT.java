@@ -205,7 +205,7 @@ class UpgradeIT {
         }
         Path before = OLDEST_RELEASE.jar();
         // no node has run for hours, so the partitions' own time is far behind the clock of the machine
-        cluster = ProcessCluster.ofEarlierRelease(processes, OLDEST_RELEASE.commit(), SETTINGS);
+        cluster = ProcessCluster.ofEarlierRelease(processes, KeptFiles.cluster(OLDEST_RELEASE.commit()), SETTINGS);
         ProcessNode upgraded = cluster.node(1);
         cluster.nodes.forEach(ProcessNode::allowingProxies);
         cluster.others(upgraded).forEach(node -> node.withJar(before));
