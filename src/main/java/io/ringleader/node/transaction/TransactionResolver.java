@@ -124,8 +124,12 @@ public final class TransactionResolver implements ClusterListener {
         }
         // A starved node often loses healthy gateways for a moment, so it waits as long as for a proxy that it hears.
         boolean trustsSilence = !isStarved.getAsBoolean() || ageMillis >= LockTimes.leaderPins(timeoutMillis);
-        return (trustsSilence && !router.routes.reaches(id.node()))
-                || incarnations.getOrDefault(id.node(), 0L) > id.incarnation();
+        // Even a higher incarnation may have ended: a node can lose its power before it has saved or announced that
+        // number.
+        // If the incarnation is only too new for this node, the coordinator tries again, because the votes decide the
+        // outcome.
+        boolean isOfOtherProcess = incarnations.getOrDefault(id.node(), id.incarnation()) != id.incarnation();
+        return isOfOtherProcess || (trustsSilence && !router.routes.reaches(id.node()));
     }
 
     /** Returns how many transactions of failed coordinators this process has ended. */

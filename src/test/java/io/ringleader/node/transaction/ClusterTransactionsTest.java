@@ -4,6 +4,7 @@ import static io.ringleader.node.OneThreadCluster.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.ClusterOptions;
+import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.Bank;
 import io.ringleader.node.OneThreadCluster;
@@ -67,6 +68,26 @@ class ClusterTransactionsTest {
             done += a.equals("new") ? 1 : 0;
         }
         assertThat(done).isBetween(5, 55);
+    }
+
+    /** The leader hears of the coordinator only through the third node, so it may end transactions of a living process. */
+    @Test
+    void aLeaderThatLearnsIncarnationsLateCostsNoResult() {
+        OneThreadCluster cluster = running(4).withLatency();
+        int leader = cluster.leaderOf(0);
+        int gateway = cluster.followerOf(0);
+        List<String> keys = List.of(cluster.keyOf(0, 0), cluster.keyOf(1, 0));
+        keys.forEach(key -> cluster.set(gateway, key, "0"));
+        cluster.world().cutBetween(SimCluster.host(leader), SimCluster.host(gateway));
+        cluster.runMillis(5_000);
+        TextClient client = cluster.client(gateway);
+        for (int i = 0; i < 20; i++) {
+            cluster.probe(gateway).raiseIncarnation();
+            cluster.runMillis(20);
+            assertThat(client.ask(Bank.transaction("incr " + keys.get(0) + " 1", "incr " + keys.get(1) + " 1")))
+                    .isEqualTo("STORED");
+        }
+        assertThat(keys).map(client::value).containsOnly("20");
     }
 
     /** Five nodes, two of which are dead. So one partition has lost its majority, and other partitions have not. */

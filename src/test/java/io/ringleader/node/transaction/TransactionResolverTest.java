@@ -11,6 +11,8 @@ import io.ringleader.store.command.Vote;
 import io.ringleader.store.transaction.Unsettled;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TransactionResolverTest {
     private final ClientSide side = new ClientSide();
@@ -32,6 +34,29 @@ class TransactionResolverTest {
         assertThat(side.asked).isEmpty();
         reportLockOfSilentNode();
         assertThat(side.next().op()).isEqualTo(Op.SETTLE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {4, 6})
+    void aLeaderEndsTheTransactionOfAnotherIncarnationAtOnce(long connected) {
+        reportLockOfIncarnation(5, connected);
+        assertThat(side.next().op()).isEqualTo(Op.SETTLE);
+    }
+
+    @Test
+    void aLeaderLeavesTheTransactionOfTheConnectedIncarnationAlone() {
+        reportLockOfIncarnation(5, 5);
+        side.world.runMillis(100);
+        assertThat(side.asked).isEmpty();
+    }
+
+    private void reportLockOfIncarnation(long incarnation, long connected) {
+        side.loop.execute(() -> {
+            side.router.onLeaderChanged(0, 1);
+            side.router.leaders.onReach(2, true);
+            resolver.onIncarnation(2, connected);
+            resolver.onUnsettled(0, List.of(new Unsettled(new TransactionId(2, incarnation, 1), true, new int[] {0})));
+        });
     }
 
     private void reportLockOfSilentNode() {
