@@ -4,6 +4,7 @@ import io.ringleader.cli.admin.ClusterFacts.Follower;
 import io.ringleader.cli.admin.ClusterFacts.Partition;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RepartitionState;
+import io.ringleader.cli.client.Survey;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.config.RingRecord;
 import io.ringleader.ring.Ring;
@@ -30,6 +31,7 @@ public final class ClusterReport {
     private static final int NUMBERS_SHOWN = 10;
     private static final long MIB = 1 << 20;
 
+    private final Survey survey;
     private final List<NodeReport> nodes;
     private final RecoveryAdvice recovery;
     private final List<Partition> partitions;
@@ -44,8 +46,15 @@ public final class ClusterReport {
     /** See {@link RingRecord#adviceFor}; empty if there is no configuration file. */
     private final String adviceForFile;
 
-    /** @param file the ring in the configuration file; empty if there is no file */
+    /** For a command that has asked the nodes only once. Under load, such a report rarely has all replicas in step. */
     public ClusterReport(List<NodeReport> asked, Optional<RingRecord> file) {
+        this(Survey.of(asked), file);
+    }
+
+    /** @param file the ring in the configuration file; empty if there is no file */
+    public ClusterReport(Survey survey, Optional<RingRecord> file) {
+        this.survey = survey;
+        List<NodeReport> asked = survey.reports();
         Optional<RingRecord> inForce = NodeReport.ringOf(asked);
         // A node that is down and not in the ring has left the cluster, so the report does not list it.
         nodes = asked.stream()
@@ -93,7 +102,7 @@ public final class ClusterReport {
                 number,
                 leader.id(),
                 isWritable(leader, followers),
-                isWhole(number, followers),
+                isWhole(number, leader, followers),
                 term(leader, number),
                 leader.number(number, "last_index", 0),
                 leader.number(number, "commit_index", 0),
@@ -136,17 +145,17 @@ public final class ClusterReport {
     }
 
     /**
-     * Returns whether all replicas vote and are caught up, as far as the nodes report it. The report of the leader is
-     * not enough. Suppose node 3 restarts and lacks 100,000 entries. Then the leader soon reports {@code replicate} for
-     * node 3, long before node 3 has all these entries. So this method also reads {@code caught_up} in the report of
-     * each replica. It also counts the replicas, because after a recovery the leader has no followers at all.
+     * Returns whether the partition has all its replicas, and all are {@linkplain Survey#isInStep in step}. The report of the
+     * leader is not enough. Suppose node 3 restarts and lacks 100,000 entries. Then the leader soon reports {@code replicate}
+     * for node 3, long before node 3 has all these entries. Only for nodes that the command has not asked, the leader's word counts.
      */
-    private boolean isWhole(int partition, List<Follower> followers) {
-        return followers.size() + 1 >= replicas
-                && followers.stream().allMatch(each -> each.up() && each.sync().equals("replicate"))
+    private boolean isWhole(int partition, NodeReport leader, List<Follower> followers) {
+        List<Integer> ids = leader.followers(partition);
+        return followers.size() + 1 >= replicas // after a recovery, the leader has no followers at all
+                && followers.stream().allMatch(each -> each.sync().equals("replicate"))
                 && nodes.stream()
-                        .noneMatch(node -> node.text(partition, "standing").equals("learner")
-                                || node.text(partition, "caught_up").equals("false"));
+                        .filter(node -> node.hasReplica(partition) || ids.contains(node.id()))
+                        .allMatch(node -> survey.isInStep(node, partition));
     }
 
     /**
@@ -234,7 +243,7 @@ public final class ClusterReport {
                         node.address(),
                         node.isUp(),
                         state(node),
-                        replicas(node),
+                        node.replicas().size(),
                         leads(node),
                         node.version(),
                         node.commit(),
@@ -246,12 +255,6 @@ public final class ClusterReport {
         return partitions.stream()
                 .filter(partition -> only.isEmpty() || only.get() == partition.partition())
                 .toList();
-    }
-
-    private static long replicas(NodeReport node) {
-        return node.raft().keySet().stream()
-                .filter(name -> name.endsWith(":role"))
-                .count();
     }
 
     private long leads(NodeReport node) {

@@ -3,6 +3,7 @@ package io.ringleader.cli.admin;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
+import io.ringleader.cli.client.Survey;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.PlainWriter;
 import io.ringleader.cli.common.Subcommand;
@@ -58,7 +59,8 @@ public final class StatusCommand extends Subcommand {
             names = "--timeout",
             paramLabel = "MILLIS",
             defaultValue = "1000",
-            description = "How long to wait for a node, or for an election (${DEFAULT-VALUE}).")
+            description =
+                    "How long to wait for a node, for an election, or for replicas to get in step (${DEFAULT-VALUE}).")
     private int timeoutMillis;
 
     @Option(names = "--json", description = "Write one line of JSON instead.")
@@ -139,27 +141,31 @@ public final class StatusCommand extends Subcommand {
     }
 
     /**
-     * Asks again while an election may be in progress, until the timeout. A healthy cluster transfers leaderships, for
-     * example after a restart, and during a transfer no node may report that it leads.
+     * Asks again while an election may be in progress, or a voter is not in step yet, until the timeout. A healthy cluster
+     * transfers leaderships, for example after a restart, and during a transfer no node may report that it leads.
      */
-    private List<NodeReport> askUntilElected(Question question) throws InterruptedException {
+    private Survey survey(Question question) throws InterruptedException {
         long startNanos = System.nanoTime();
-        while (true) {
-            List<NodeReport> nodes = file == null
-                    ? NodeTarget.ask(question.targets(), question.login(), timeoutMillis)
-                    : askCluster(question);
-            boolean isLate = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= timeoutMillis;
-            if (isLate || !new ClusterReport(nodes, question.ring()).expectsLeader()) {
-                return nodes;
-            }
+        Survey survey = Survey.of(ask(question));
+        while ((survey.awaitsVoter() || new ClusterReport(survey, question.ring()).expectsLeader())
+                && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < timeoutMillis) {
             Thread.sleep(RETRY_MILLIS);
+            survey = survey.next(ask(question));
         }
+        return survey;
+    }
+
+    private List<NodeReport> ask(Question question) throws InterruptedException {
+        return file == null
+                ? NodeTarget.ask(question.targets(), question.login(), timeoutMillis)
+                : askCluster(question);
     }
 
     /** Asks all nodes and prints the result. Returns whether the cluster is healthy. */
     private boolean show(Question question) throws ConfigException, InterruptedException {
-        List<NodeReport> nodes = askUntilElected(question);
-        ClusterReport report = new ClusterReport(nodes, question.ring());
+        Survey survey = survey(question);
+        List<NodeReport> nodes = survey.reports();
+        ClusterReport report = new ClusterReport(survey, question.ring());
         if (partition != null && report.partitions() > 0 && (partition < 0 || partition >= report.partitions())) {
             throw new CommandFailedException(
                     "there is no partition " + partition + "; there are 0 to " + (report.partitions() - 1) + ".");

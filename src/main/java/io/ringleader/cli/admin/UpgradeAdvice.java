@@ -15,8 +15,6 @@ import java.util.Optional;
  * @param lines the explanation for the operator
  */
 public record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
-    /** A follower may lack this many entries, because in a busy cluster some entries are always on their way. */
-    private static final long LAG_MAX_ENTRIES = 1_000;
     /** Compares the lengths first, so that 10 follows 9. */
     private static final Comparator<String> LOWEST_FIRST =
             Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
@@ -96,10 +94,8 @@ public record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
         if (!obstacles.isEmpty()) {
             return obstacles;
         }
-        // A replica that has caught up once may fall behind again, so the lag at the leader counts, too.
         long behind = cluster.partitions().stream()
-                .filter(partition -> !partition.whole()
-                        || partition.followers().stream().anyMatch(follower -> follower.lag() > LAG_MAX_ENTRIES))
+                .filter(partition -> !partition.whole())
                 .count();
         if (behind > 0) {
             obstacles.add("Wait: " + behind + " of " + cluster.partitions().size()

@@ -238,6 +238,14 @@ public record NodeReport(
         return value == null ? fallback : Long.parseLong(value);
     }
 
+    /** Returns the partitions of which the node has a replica. */
+    public List<Integer> replicas() {
+        return raft.keySet().stream()
+                .filter(name -> name.endsWith(":role"))
+                .map(name -> Integer.parseInt(name.substring(0, name.indexOf(':'))))
+                .toList();
+    }
+
     public boolean hasReplica(int partition) {
         return !text(partition, "role").isEmpty();
     }

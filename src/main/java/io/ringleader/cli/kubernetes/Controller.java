@@ -6,6 +6,7 @@ import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.cli.client.RingClient;
+import io.ringleader.cli.client.Survey;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.kubernetes.Observed.Pod;
 import io.ringleader.cli.kubernetes.Observed.StatefulSet;
@@ -14,6 +15,7 @@ import io.ringleader.cli.repartition.RepartitionPlan;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
+import io.ringleader.loop.Clock;
 import io.ringleader.store.command.Closure;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -33,6 +35,7 @@ import org.slf4j.event.Level;
 final class Controller {
     private static final Logger log = LoggerFactory.getLogger(Controller.class);
     private static final int ANSWER_MILLIS = 3_000;
+    private static final long RETRY_MILLIS = 100;
     private static final int SECRET_BYTES = 32;
     /** The check before a repartition may read all keys, so it must not repeat each second. */
     private static final long REFUSAL_PAUSE_MILLIS = 30_000;
@@ -69,25 +72,39 @@ final class Controller {
         StatefulSet set = release.statefulSet();
         List<Pod> pods = new ArrayList<>();
         List<NodeTarget> targets = new ArrayList<>();
-        List<NodeReport> reports = new ArrayList<>();
+        List<NodeReport> silent = new ArrayList<>();
         for (int node = 1; node <= Math.min(set.size(), Wanted.NODES_MAX); node++) {
             String name = release.names().pod(node);
             Optional<Pod> pod = release.pod(node);
             pod.ifPresent(pods::add);
             String ip = pod.map(Pod::ip).orElse(""); // DNS may still have the address of an earlier pod
             if (ip.isEmpty()) {
-                reports.add(NodeReport.silent(node, name, "it does not run"));
+                silent.add(NodeReport.silent(node, name, "it does not run"));
             } else {
                 targets.add(target(pod.get()));
             }
         }
         boolean hasOtherZones = otherZones.existBeside(pods);
         Optional<ClusterConfig> access = access(wanted, file);
-        if (access.isPresent()) {
-            reports.addAll(ask(targets, access.get()));
+        Survey survey = access.isPresent() ? survey(silent, targets, access.get()) : Survey.of(silent);
+        requireOneCluster(release.names(), survey.reports());
+        return new Observed(set, file, pods, survey, hasOtherZones);
+    }
+
+    /** Asks again while a voter is not in step yet, as {@code ringleader status} does. */
+    private static Survey survey(List<NodeReport> silent, List<NodeTarget> targets, ClusterConfig config)
+            throws InterruptedException {
+        long startNanos = System.nanoTime();
+        Survey survey = Survey.of(List.of());
+        while (true) {
+            List<NodeReport> reports = new ArrayList<>(silent);
+            reports.addAll(ask(targets, config));
+            survey = survey.next(reports);
+            if (!survey.awaitsVoter() || System.nanoTime() - startNanos >= ANSWER_MILLIS * Clock.NANOS_PER_MILLI) {
+                return survey;
+            }
+            Thread.sleep(RETRY_MILLIS);
         }
-        requireOneCluster(release.names(), reports);
-        return new Observed(set, file, pods, reports, hasOtherZones);
     }
 
     private NodeTarget target(Pod pod) {

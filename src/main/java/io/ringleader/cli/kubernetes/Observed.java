@@ -1,6 +1,7 @@
 package io.ringleader.cli.kubernetes;
 
 import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.Survey;
 import io.ringleader.config.RingRecord;
 import java.util.List;
 import java.util.Optional;
@@ -10,11 +11,14 @@ import java.util.Optional;
  *
  * @param file empty until the controller has filled the Secret
  * @param pods the pods that exist, in the order of their nodes
- * @param reports one for each pod that the StatefulSet should have
+ * @param survey has a report for each pod that the StatefulSet should have
  * @param hasOtherZones whether all pods are in one zone, although some machines are in another zone
  */
-record Observed(
-        StatefulSet set, Optional<NodeFile> file, List<Pod> pods, List<NodeReport> reports, boolean hasOtherZones) {
+record Observed(StatefulSet set, Optional<NodeFile> file, List<Pod> pods, Survey survey, boolean hasOtherZones) {
+    List<NodeReport> reports() {
+        return survey.reports();
+    }
+
     /**
      * @param version the {@code resourceVersion}
      * @param checksum see {@link Wanted}
@@ -70,7 +74,7 @@ record Observed(
 
     /** Returns the report of the node if it has answered. */
     Optional<NodeReport> answer(int node) {
-        return reports.stream()
+        return reports().stream()
                 .filter(report -> report.id() == node && report.isUp())
                 .findFirst();
     }
@@ -83,7 +87,7 @@ record Observed(
 
     /** Returns the ring in force; empty if no node has told it. */
     Optional<RingRecord> ring() {
-        return NodeReport.ringOf(reports);
+        return NodeReport.ringOf(reports());
     }
 
     List<Pod> outdated() {

@@ -5,6 +5,7 @@ import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.client.RepartitionState;
+import io.ringleader.cli.client.Survey;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.config.RepartitionOrder;
 import io.ringleader.config.RepartitionOrder.Step;
@@ -33,7 +34,7 @@ public final class Repartition {
     private static final long PAUSE_MILLIS = 250;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    /** For so long, a plan waits for nodes that have just started. */
+    /** For so long, a plan waits for nodes that have just started, and for replicas to get in step. */
     private static final long SETTLE_NANOS = 10 * NANOS_PER_SECOND;
 
     /** A step fails if it makes no progress for this many times the expected pause. */
@@ -56,6 +57,7 @@ public final class Repartition {
     // Set by each call of plan().
     private String clusterName;
     private List<NodeTarget> nodes;
+    private Survey survey;
     private RepartitionPlan plan;
     private long attempt;
     private long checkedRevision;
@@ -86,14 +88,16 @@ public final class Repartition {
         nodes = found.nodes().stream()
                 .filter(node -> found.ring().has(node.id()) && !without.contains(node.id()))
                 .toList();
+        survey = Survey.of(List.of());
         await(SETTLE_NANOS, () -> {
-            plan = new RepartitionPlan(askAll(), without, wanted);
+            survey = survey.next(askAll());
+            plan = new RepartitionPlan(survey.reports(), without, wanted);
             Optional<String> mistake =
                     plan.mistake(NodeReport.ringOf(plan.reports()).orElse(found.ring()));
             if (mistake.isPresent()) {
                 throw new CommandFailedException(mistake.get() + ".");
             }
-            return plan.obstacle();
+            return plan.obstacle(survey);
         });
         if (plan.stage() == RepartitionPlan.Stage.OPEN) {
             check();

@@ -100,12 +100,26 @@ class ClusterReportTest {
 
     /** The leader already sends new entries to the follower, but the follower still lacks older ones. */
     @Test
-    void aFollowerThatIsNotCaughtUpIsNotInStep() {
-        second.raft().put("0:caught_up", "true");
-        assertThat(print(leaderOfThree(), second, third)).contains("1 of 1 partitions have all replicas in step\n");
+    void aFollowerIsInStepOnlyWithTheLogOfItsLeader() {
+        NodeReport leader = leaderOfThree();
+        for (NodeReport node : List.of(leader, second, third)) {
+            node.raft().putAll(Map.of("0:last_index", "50000", "0:applied_index", "50000", "0:caught_up", "true"));
+        }
+        assertThat(print(leader, second, third)).contains("1 of 1 partitions have all replicas in step\n");
 
-        second.raft().put("0:caught_up", "false");
+        second.raft().putAll(Map.of("0:last_index", "10", "0:applied_index", "10"));
+        assertThat(print(leader, second, third)).contains("0 of 1 partitions have all replicas in step;");
+    }
+
+    @Test
+    void aNodeThatAnswersWithoutAReplicaIsNotInStep() {
+        second.raft().clear();
         assertThat(print(leaderOfThree(), second, third)).contains("0 of 1 partitions have all replicas in step;");
+    }
+
+    @Test
+    void theWordOfTheLeaderCountsForNodesThatWereNotAsked() {
+        assertThat(print(leaderOfThree())).contains("1 of 1 partitions have all replicas in step\n");
     }
 
     @Test

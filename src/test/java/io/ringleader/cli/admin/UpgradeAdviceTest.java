@@ -107,12 +107,6 @@ class UpgradeAdviceTest {
     }
 
     @Test
-    void aReplicaThatOnlyItsLeaderKnowsToLagDelaysTheUpgrade() {
-        followers.set(1, new Follower(3, true, 50_000, "replicate"));
-        assertThat(advice(false)).startsWith("Wait: 1 of 1 partitions");
-    }
-
-    @Test
     void movingReplicasDelayTheUpgrade() {
         moving.add(0);
         assertThat(advice(false)).startsWith("Wait: replicas are moving");

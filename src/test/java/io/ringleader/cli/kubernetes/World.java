@@ -3,6 +3,7 @@ package io.ringleader.cli.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.Survey;
 import io.ringleader.cli.kubernetes.Observed.Machine;
 import io.ringleader.cli.kubernetes.Observed.Phase;
 import io.ringleader.cli.kubernetes.Observed.Pod;
@@ -351,7 +352,7 @@ final class World {
                         "v" + setVersion, wanted.checksum(), size, pods.size(), fileRevision, revision(), memoryBytes),
                 file,
                 pods.values().stream().filter(pod -> pod.node() <= size).toList(),
-                IntStream.rangeClosed(1, size).mapToObj(this::report).toList(),
+                Survey.of(IntStream.rangeClosed(1, size).mapToObj(this::report).toList()),
                 hasOtherZones);
     }
 
@@ -371,6 +372,8 @@ final class World {
                 raft.put(partition + ":role", leader == node ? "leader" : "follower");
                 raft.put(partition + ":standing", "voter");
                 raft.put(partition + ":caught_up", Boolean.toString(!behind.contains(node)));
+                raft.put(partition + ":last_index", "100");
+                raft.put(partition + ":applied_index", behind.contains(node) ? "10" : "100");
                 raft.put(partition + ":bytes", Long.toString(partitionBytes));
                 for (int other : replicas) {
                     if (leader == node && other != node) {

@@ -1,0 +1,86 @@
+package io.ringleader.cli.client;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The latest reports of the nodes, from a command that asks them repeatedly. It decides for all commands which replicas are in step.
+ *
+ * <p>A replica is <em>in step</em> if it votes in the current term, and has applied the log that its leader had when the command began. That log has
+ * all entries that were committed then (§5.4.1). Later entries do not count, because under load a follower nearly always has an
+ * unapplied entry.
+ */
+public final class Survey {
+    /** The end of the log that the replicas of a partition must apply. */
+    private record Goal(long term, boolean isOfLeader, long index) {
+        static final Comparator<Goal> BY_LEADER =
+                Comparator.comparingLong(Goal::term).thenComparing(Goal::isOfLeader);
+
+        static Goal of(NodeReport node, int partition) {
+            return new Goal(
+                    node.number(partition, "term", 0), node.leads(partition), node.number(partition, "last_index", 0));
+        }
+    }
+
+    private final List<NodeReport> reports;
+    private final Map<Integer, Goal> goals;
+
+    private Survey(List<NodeReport> reports, Map<Integer, Goal> goals) {
+        this.reports = List.copyOf(reports);
+        this.goals = goals;
+    }
+
+    /** Begins a survey with the first reports. */
+    public static Survey of(List<NodeReport> reports) {
+        return new Survey(List.of(), Map.of()).next(reports);
+    }
+
+    /** Returns the survey with newer reports. A new leader sets a new goal, because it may lack the end of the old leader's log. */
+    public Survey next(List<NodeReport> newer) {
+        Map<Integer, Goal> kept = new HashMap<>(goals);
+        newestLogs(newer)
+                .forEach((partition, goal) ->
+                        kept.merge(partition, goal, (old, now) -> Goal.BY_LEADER.compare(now, old) > 0 ? now : old));
+        return new Survey(newer, kept);
+    }
+
+    /** Takes the log of the leader. If the leader has not reported, takes the longest log in the highest term. */
+    private static Map<Integer, Goal> newestLogs(List<NodeReport> nodes) {
+        Comparator<Goal> order = Goal.BY_LEADER.thenComparingLong(Goal::index);
+        Map<Integer, Goal> newest = new HashMap<>();
+        for (NodeReport node : nodes) {
+            for (int partition : node.replicas()) {
+                newest.merge(
+                        partition,
+                        Goal.of(node, partition),
+                        (one, other) -> order.compare(other, one) > 0 ? other : one);
+            }
+        }
+        return newest;
+    }
+
+    public List<NodeReport> reports() {
+        return reports;
+    }
+
+    /** Returns false if the node has no replica of the partition, or has not answered. */
+    public boolean isInStep(NodeReport node, int partition) {
+        Goal goal = goals.get(partition);
+        return votes(node, partition)
+                && node.number(partition, "term", 0) == goal.term
+                && node.number(partition, "applied_index", 0) >= goal.index;
+    }
+
+    /** Returns whether a voter is not in step yet, so that it is worth asking again. */
+    public boolean awaitsVoter() {
+        return reports.stream()
+                .anyMatch(node -> node.replicas().stream()
+                        .anyMatch(partition -> votes(node, partition) && !isInStep(node, partition)));
+    }
+
+    private static boolean votes(NodeReport node, int partition) {
+        return node.hasReplica(partition) && !node.text(partition, "standing").equals("learner");
+    }
+}
