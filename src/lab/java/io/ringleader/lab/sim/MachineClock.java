@@ -1,6 +1,8 @@
 package io.ringleader.lab.sim;
 
 import io.ringleader.loop.Clock;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The two clocks of one machine. Both can run too fast or too slow. The monotonic clock stands still while the machine
@@ -11,7 +13,28 @@ public final class MachineClock implements Clock {
     /** The Unix time at the beginning of the world. */
     public static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
 
+    /** The lowest and the highest time that a wall clock has shown. */
+    public record WallTimes(long lowestMillis, long highestMillis) {}
+
+    /** Follows the wall clock through its jumps. */
+    public final class Watch {
+        private long lowestMillis = wallMillis();
+        private long highestMillis = lowestMillis;
+
+        private void look() {
+            lowestMillis = Math.min(lowestMillis, wallMillis());
+            highestMillis = Math.max(highestMillis, wallMillis());
+        }
+
+        public WallTimes end() {
+            look();
+            watches.remove(this);
+            return new WallTimes(lowestMillis, highestMillis);
+        }
+    }
+
     private final VirtualWorld world;
+    private final List<Watch> watches = new ArrayList<>();
     private double rate = 1;
     /** The true time when the rate was last changed. */
     private long trueNanos;
@@ -98,13 +121,21 @@ public final class MachineClock implements Clock {
         jumpedMillis += 3_000;
     }
 
+    public Watch watch() {
+        Watch watch = new Watch();
+        watches.add(watch);
+        return watch;
+    }
+
     long offsetMillis() {
         return offsetMillis;
     }
 
     /** Sets how far the wall clock is ahead of the true time; negative if it is behind. */
     public void setOffsetMillis(long millis) {
+        watches.forEach(Watch::look);
         offsetMillis = millis;
+        watches.forEach(Watch::look);
     }
 
     /** Stops the wall clock, or lets it continue with the right time. */

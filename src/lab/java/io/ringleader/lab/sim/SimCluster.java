@@ -549,6 +549,11 @@ public class SimCluster implements Target {
         return machines.get(id).clock;
     }
 
+    /** Returns the clock of a node, or of the latest process of a proxy. */
+    public MachineClock clockOfServer(int server) {
+        return Proxies.isProxy(server) ? proxies.get(server).clock : clock(server);
+    }
+
     /** Returns by how much all jumps of monotonic clocks so far may have advanced the time of a partition. */
     public long jumpedMillis() {
         return machines.values().stream()

@@ -1,19 +1,23 @@
 package io.ringleader.lab.sim.workload;
 
-import static io.ringleader.lab.sim.Draws.pick;
-
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.MachineClock;
+import io.ringleader.lab.sim.MachineClock.WallTimes;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.workload.PartitionAges.Age;
+import io.ringleader.lab.sim.workload.TimedWrite.Frame;
+import io.ringleader.lab.sim.workload.TimedWrite.Verb;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
- * Clients that store items with a time to live, in all possible ways. No item may expire early, even if wall clocks are
+ * Clients that store items with a time to live, in {@linkplain TimedWrite all possible ways}. No item may expire early, even if wall clocks are
  * wrong.
  *
  * <p>An item may live too long for two reasons. The time of its partition stands still while no majority of the
@@ -22,74 +26,29 @@ import java.util.Set;
 final class Lifetimes extends PausingClients<SimCluster> {
     private static final int CLIENTS = 3;
     private static final int LIVES_MAX = 40;
-    private static final int BEGUN_ONE_IN = 4;
-    /**
-     * Times to live, from one second to 30 days. At the end of a run, the test waits until all items with a time to
-     * live of at most {@link #AWAITED_SECONDS} have expired.
-     */
-    private static final List<Integer> SECONDS = List.of(1, 2, 4, 8, 60, 3_600, 7_200, 86_400, 2_592_000);
+    private static final int BEGUN_ONE_IN = 3;
 
-    /** Only for a name, a number above 30 days is still a duration. */
-    private static final int NAME_MAX_SECONDS = 999_999_999;
+    /** At the end of a run, the test waits until all items with at most this time to live have expired. */
+    private static final int AWAITED_MILLIS = 8_000;
 
-    private static final int AWAITED_SECONDS = 8;
-    private static final Set<String> DONE = Set.of("OK", "STORED", "TOUCHED", "HD", "COMMITTED");
+    private static final Pattern DONE = Pattern.compile("OK|STORED|TOUCHED|HD|COMMITTED|\\d+|(?s)VALUE .*END");
 
-    /** The ways to set the time to live of an item. */
-    private enum Way {
-        SET,
-        ADD,
-        TOUCH,
-        META,
-        TRANSACTION,
-        CONVERSATION,
-        /** A transaction changes the value and keeps the time to live. */
-        KEPT,
-        /** Like {@link #KEPT}, in one request. */
-        UPDATED,
-        /** A transaction in one request touches the item. */
-        RENEWED,
-        NAME;
-
-        List<String> commands(String key, int seconds, Random random) {
-            String timed = "set " + key + " 0 " + seconds + " 1\r\n7";
-            String beside = "set " + key + "b 0 0 1\r\nx";
-            // The life begins when the partition applies the commit, and a get waits for that.
-            String read = "get " + key;
-            return switch (this) {
-                case SET -> List.of(timed);
-                case ADD -> List.of("add " + key + " 0 " + seconds + " 1\r\nx");
-                case TOUCH -> List.of(TextClient.set(key, 0, "x"), "touch " + key + " " + seconds);
-                case META -> List.of("ms " + key + " 1 T" + seconds + "\r\nx");
-                case TRANSACTION -> List.of(TextClient.transaction(timed + "\r\n" + beside + "\r\n"), read);
-                case CONVERSATION -> List.of("begin", timed, beside, "commit");
-                case KEPT -> List.of(timed, "begin", "append " + key + " 0 0 1\r\ny", beside, "commit");
-                case UPDATED -> {
-                    String update =
-                            pick(random, "incr %s 5", "decr %s 5", "append %s 0 0 1\r\ny", "prepend %s 0 0 1\r\ny");
-                    yield List.of(timed, TextClient.transaction(update.formatted(key) + "\r\n" + beside + "\r\n"));
-                }
-                case RENEWED ->
-                    List.of(
-                            TextClient.set(key, pick(random, 0, 3_600), "x"),
-                            TextClient.transaction("touch " + key + " " + seconds + "\r\n" + beside + "\r\n"),
-                            read);
-                case NAME ->
-                    List.of(TextClient.transaction("once " + key + " " + seconds + "\r\n" + beside + "\r\n"), read);
-            };
-        }
-    }
-
-    private record Life(String key, Way way, int seconds, Age age) {
+    /** An item, and the bounds of its right time to live. The bounds differ only for a Unix time. */
+    private record Life(String key, String origin, double shortestMillis, double longestMillis, Age age) {
         @Override
         public String toString() {
-            return key + ", which was told by " + way + " to live for " + seconds + " s,";
+            return key + ", which must live for " + shortestMillis + " to " + longestMillis + " ms after " + origin
+                    + ",";
         }
     }
 
     private final Coverage coverage;
     private final PartitionAges ages;
     private final List<Life> lives = new ArrayList<>();
+
+    /** The writes that this round has not drawn yet. So each write occurs once before any write occurs twice. */
+    private final List<TimedWrite> undrawn = new ArrayList<>();
+
     private int lastNumber;
 
     Lifetimes(SimCluster cluster, Random random, Coverage coverage, PartitionAges ages) {
@@ -101,47 +60,120 @@ final class Lifetimes extends PausingClients<SimCluster> {
     @Override
     void begin(int client) {
         connected(client);
-        if (lives.isEmpty() || (lives.size() < LIVES_MAX && random.nextInt(BEGUN_ONE_IN) == 0)) {
-            beginLife(client);
+        if (lives.isEmpty() || random.nextInt(BEGUN_ONE_IN) == 0) {
+            new Birth(client, nextWrite()).begin();
         } else {
             look(client, lives.get(random.nextInt(lives.size())));
         }
     }
 
-    private void beginLife(int client) {
-        Way way = Way.values()[random.nextInt(Way.values().length)];
-        String key = "life" + ++lastNumber;
-        int seconds = SECONDS.get(random.nextInt(SECONDS.size()));
-        if (way == Way.NAME && random.nextInt(3) == 0) {
-            seconds = pick(random, 2_592_001, 7_776_000, NAME_MAX_SECONDS);
+    private TimedWrite nextWrite() {
+        if (undrawn.isEmpty()) {
+            undrawn.addAll(TimedWrite.all());
+            Collections.shuffle(undrawn, random);
         }
-        Life life = new Life(key, way, seconds, ages.begin(() -> cluster.partitionOf(key)));
-        List<String> answers = new ArrayList<>();
-        List<String> commands = way.commands(key, seconds, random);
-        for (String command : commands) {
-            clients[client].send(command, answer -> {
-                answers.add(answer);
-                if (answers.size() < commands.size()) {
-                    return;
-                }
-                if (answers.stream().allMatch(each -> DONE.contains(each) || each.endsWith("END"))) {
-                    ages.restart(life.age);
-                    lives.add(life);
+        return undrawn.remove(undrawn.size() - 1);
+    }
+
+    /** The commands that begin one life. */
+    private final class Birth {
+        private final int client;
+        private final TimedWrite write;
+        private final String key = "life" + ++lastNumber;
+        private final Age age = ages.begin(() -> cluster.partitionOf(key));
+        private final MachineClock gatewayClock;
+        private final MachineClock.Watch watch;
+        private final Exptime exptime;
+        private final List<String> sent = new ArrayList<>();
+        private final List<String> answers = new ArrayList<>();
+
+        Birth(int client, TimedWrite write) {
+            this.client = client;
+            this.write = write;
+            gatewayClock = cluster.clockOfServer(servers[client]);
+            watch = gatewayClock.watch();
+            exptime = write.drawExptime(random, gatewayClock.wallMillis() / 1_000);
+        }
+
+        void begin() {
+            List<String> first = new ArrayList<>(write.preparation(key, exptime, random));
+            if (write.verb() != Verb.CAS) {
+                write(first, "");
+                return;
+            }
+            first.add("gets " + key);
+            send(first, found -> {
+                List<TextClient.Item> items = TextClient.items(found);
+                if (items.isEmpty() || clients[client].isClosed()) {
+                    end(found);
                 } else {
-                    requireReason(life, answers);
-                    ages.end(life.age);
+                    write(new ArrayList<>(), items.get(0).casId());
                 }
-                rest(client);
             });
+        }
+
+        /** The life begins when the partition applies the commit, and the read waits for that. */
+        private void write(List<String> commands, String casId) {
+            commands.addAll(write.commands(key, exptime, casId, random));
+            commands.add("mg " + key + " t");
+            send(commands, this::end);
+        }
+
+        private void send(List<String> commands, Consumer<String> onLastAnswer) {
+            sent.addAll(commands);
+            int count = sent.size();
+            for (String command : commands) {
+                clients[client].send(command, answer -> {
+                    answers.add(answer);
+                    if (answers.size() == count) {
+                        onLastAnswer.accept(answer);
+                    }
+                });
+            }
+        }
+
+        private void end(String read) {
+            ages.look();
+            WallTimes wall = watch.end();
+            // A conversation takes the time of the partition from a read, and that time may go back before the commit.
+            double gainedMillis = write.frame() == Frame.CONVERSATION ? age.setbackMillis() : 0;
+            Life life = new Life(
+                    key,
+                    sent.toString(),
+                    exptime.shortestMillis(wall),
+                    exptime.longestMillis(wall) + gainedMillis,
+                    age);
+            boolean isDone = answers.subList(0, answers.size() - 1).stream().allMatch(DONE.asMatchPredicate());
+            if (isDone && (read.equals("EN") || read.startsWith("HD t"))) {
+                ages.restart(age);
+                lives.add(life);
+                judge(life, 0, read);
+                limitLives();
+            } else {
+                requireReason(life);
+                ages.end(age);
+            }
+            rest(client);
+        }
+
+        /** A request may miss the item that was just stored only if this item has expired. */
+        private void requireReason(Life life) {
+            boolean mayBeOver = write.verb().keepsExpiry() && age.most() >= life.shortestMillis;
+            boolean isRefused = answers.contains("NOT_STORED")
+                    && (!write.verb().needsItem() || answers.get(0).equals("STORED"));
+            if (write.frame() == Frame.ONE_REQUEST && isRefused && !mayBeOver) {
+                throw cluster.failure("A transaction is refused without a reason: " + life + " has got " + answers);
+            }
         }
     }
 
-    /** A transaction may miss the item that was just stored only if this item has expired. */
-    private void requireReason(Life life, List<String> answers) {
-        ages.look();
-        boolean mayBeOver = life.way == Way.UPDATED && life.age.most() >= life.seconds * 1_000.0;
-        if (answers.get(0).equals("STORED") && answers.contains("NOT_STORED") && life.way != Way.KEPT && !mayBeOver) {
-            throw cluster.failure("A transaction is refused without a reason: " + life + " has got " + answers);
+    /** Makes room for new lives by forgetting a life whose end the run will probably not see. Otherwise forgets the newest life. */
+    private void limitLives() {
+        if (lives.size() > LIVES_MAX) {
+            List<Life> longer = lives.stream()
+                    .filter(life -> life.longestMillis > AWAITED_MILLIS)
+                    .toList();
+            forget(longer.isEmpty() ? lives.get(LIVES_MAX) : longer.get(random.nextInt(longer.size())));
         }
     }
 
@@ -149,10 +181,16 @@ final class Lifetimes extends PausingClients<SimCluster> {
     private void look(int client, Life life) {
         ages.look();
         double least = life.age.least();
-        String update = TextClient.transaction(TextClient.store("append", life.key, 0, "") + "\r\n");
-        clients[client].send(random.nextInt(8) == 0 ? update : "get " + life.key, answer -> {
+        String command = switch (random.nextInt(8)) {
+            case 0 -> TextClient.transaction(TextClient.store("append", life.key, 0, "") + "\r\n");
+            case 1, 2 -> "mg " + life.key + " t";
+            default -> "get " + life.key;
+        };
+        clients[client].send(command, answer -> {
             ages.look(); // a restart may have set the time back while the read waited
-            judge(life, Math.min(least, life.age.least()), answer);
+            if (lives.contains(life)) {
+                judge(life, Math.min(least, life.age.least()), answer);
+            }
             rest(client);
         });
     }
@@ -164,17 +202,33 @@ final class Lifetimes extends PausingClients<SimCluster> {
      */
     private void judge(Life life, double least, String answer) {
         ages.look();
-        double toldMillis = life.seconds * 1_000.0;
-        if (answer.equals("END") || answer.equals("NOT_STORED")) {
-            if (life.age.most() < toldMillis) {
+        if (answer.equals("END") || answer.equals("EN") || answer.equals("NOT_STORED")) {
+            if (life.age.most() < life.shortestMillis) {
                 throw cluster.failure(life + " ended early, after " + (long) life.age.most() + " ms at most");
             }
             coverage.saw(Sight.ITEM_EXPIRED);
-            lives.remove(life);
-            ages.end(life.age);
-        } else if ((answer.startsWith("VALUE ") || answer.equals("STORED")) && least > toldMillis + ages.lateMillis()) {
-            throw cluster.failure(life + " is there after " + (long) least + " ms at least");
+            forget(life);
+        } else if (answer.startsWith("VALUE ") || answer.startsWith("HD t") || answer.equals("STORED")) {
+            if (life.longestMillis <= 0 || least > life.longestMillis + ages.lateMillis()) {
+                throw cluster.failure(life + " is there after " + (long) least + " ms at least");
+            } else if (answer.startsWith("HD t")) {
+                judgeTimeLeft(life, Long.parseLong(answer.substring("HD t".length())));
+            }
         }
+    }
+
+    /** Only this check notices a wrong time to live of hours or days, because no run takes that long. */
+    private void judgeTimeLeft(Life life, long seconds) {
+        double leftMillis = seconds < 0 ? Double.POSITIVE_INFINITY : seconds * 1_000.0;
+        if (leftMillis + 1_000 < life.shortestMillis - life.age.most()
+                || leftMillis > life.longestMillis + ages.lateMillis()) {
+            throw cluster.failure(life + " has " + seconds + " s left after " + (long) life.age.most() + " ms at most");
+        }
+    }
+
+    private void forget(Life life) {
+        lives.remove(life);
+        ages.end(life.age);
     }
 
     @Override
@@ -191,6 +245,6 @@ final class Lifetimes extends PausingClients<SimCluster> {
     }
 
     private boolean isOver(Life life) {
-        return life.seconds > AWAITED_SECONDS || life.age.least() > life.seconds * 1_000.0 + ages.lateMillis();
+        return life.longestMillis > AWAITED_MILLIS || life.age.least() > life.longestMillis + ages.lateMillis();
     }
 }

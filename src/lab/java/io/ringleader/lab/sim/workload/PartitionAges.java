@@ -40,6 +40,8 @@ final class PartitionAges {
          */
         private double stamped;
 
+        private boolean mayHaveGoneBack;
+
         private Age(IntSupplier partition) {
             this.partition = partition;
         }
@@ -47,6 +49,11 @@ final class PartitionAges {
         /** Returns the shortest time that can have passed. */
         double least() {
             return least;
+        }
+
+        /** Returns how far the time of the partition may have gone back since this age began. */
+        double setbackMillis() {
+            return mayHaveGoneBack ? STAMP_MILLIS : 0;
         }
 
         /** Returns the longest time that can have passed. */
@@ -174,6 +181,7 @@ final class PartitionAges {
                 age.least += passed * slowest;
                 age.stamped = Math.max(age.stamped, age.least - STAMP_MILLIS);
                 age.least = isNew ? age.stamped : age.least;
+                age.mayHaveGoneBack |= isNew;
             }
         }
     }

@@ -9,6 +9,10 @@ abstract class PausingClients<T extends Target> implements Clients {
     final T cluster;
     final Random random;
     final TextClient[] clients;
+
+    /** By client: the node or proxy to which {@link #reconnect} has connected it. */
+    final int[] servers;
+
     int pauseMaxMillis = 80;
     private int underWay;
     private int tempo;
@@ -18,6 +22,7 @@ abstract class PausingClients<T extends Target> implements Clients {
         this.cluster = cluster;
         this.random = random;
         clients = new TextClient[count];
+        servers = new int[count];
     }
 
     /** Begins the next task of the client. The task must call {@link #rest} at its end. */
@@ -63,6 +68,7 @@ abstract class PausingClients<T extends Target> implements Clients {
         if (clients[client] != null) {
             clients[client].close();
         }
+        servers[client] = node;
         clients[client] = cluster.client(node);
         return clients[client];
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.fault.Scene;
+import io.ringleader.lab.sim.fault.TimeFaults;
 import io.ringleader.node.OneThreadCluster;
 import java.util.Map;
 import java.util.Random;
@@ -45,12 +46,19 @@ class UpdatesInWorkloadsTest {
         run(new SharedLists(cluster, random, coverage), 3_000, Sight.TRANSACTION_DONE, Sight.TRANSACTION_REFUSED);
     }
 
+    /** The time is enough for each command with each kind of exptime. */
     @Test
-    void anUpdatedItemEndsWhenItShould() {
+    void anItemEndsWhenItShouldWhileWallClocksJump() {
+        jumpAgainAndAgain();
         run(
                 new Lifetimes(cluster, random, coverage, new PartitionAges(new Scene(cluster))),
-                10_000,
+                30_000,
                 Sight.ITEM_EXPIRED);
+    }
+
+    private void jumpAgainAndAgain() {
+        cluster.skew(cluster.anyNode(random), TimeFaults.anyOffsetMillis(random));
+        cluster.world().after(random.nextInt(500), this::jumpAgainAndAgain);
     }
 
     @Test
