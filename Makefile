@@ -23,7 +23,7 @@ list = awk -F ':.*\#\# ' '/^\#\#@ / { heading = gap substr($$0, 5) "\n"; gap = "
 		print text }' $(MAKEFILE_LIST)
 
 help:
-	@$(call list,run|build|clean|show|sim|exercise|project|test|one|test-long|lint|format|package)
+	@$(call list,run|build|clean|show|sim|exercise|project|check|test|one|test-long|lint|format|package)
 	@printf '\n"make help-all" also lists the benchmarks, the larger tests and all other targets.\n'
 
 help-all:
@@ -123,6 +123,11 @@ example: build ## Run a replicated counter on that jar as three processes, until
 
 ##@ Test
 
+check: ## Check a change: the linters, "make test", the last upgrade, the main tests with real nodes, and some seeds
+	@src/lab/bin/prepare.sh $$(awk '/^[0-9]/ { last = $$2 } END { print last }' src/test/resources/releases.txt)
+	@$(MAKE) --no-print-directory test
+	@KEEP_SKIPPED_TESTS=1 $(MAKE) --no-print-directory test-long PROFILES=long,check
+
 # One JVM for each processor, but at most four, because each JVM may take a quarter of the memory.
 FORKS ?= $(shell { nproc 2>/dev/null || echo 2; } | awk '{ print ($$1 < 4 ? $$1 : 4) }')
 test: ## Build, and run the main tests
@@ -133,10 +138,11 @@ one: $(if $(findstring IT,$(value TEST)),build) ## Compile the changes, and run 
 
 # Tests with real nodes often wait. The long unit tests only compute, so they run meanwhile, with a low priority
 # and with the Java options that need the least processor time.
-LONG_unit = nice -n 15 $(MVN) -Plong -Dforks=$(FORKS) "-DargLine=@src/lab/simulator.options -XX:MaxRAMPercentage=25" surefire:test
-LONG_processes = $(MVN) -Plong -Dforks=$(FORKS) failsafe:integration-test surefire:test@slow failsafe:verify
+LONG_unit = nice -n 15 $(MVN) -P$(PROFILES) -Dforks=$(FORKS) "-DargLine=@src/lab/simulator.options -XX:MaxRAMPercentage=25" surefire:test
+LONG_processes = $(MVN) -P$(PROFILES) -Dforks=$(FORKS) failsafe:integration-test surefire:test@slow failsafe:verify
 LONG_all = $(LONG_unit) & $(LONG_processes); real=$$?; wait $$! && exit $$real
 PART = all
+PROFILES = long
 test-long: ## Run the other tests: real nodes, client libraries, upgrades, browsers (PART=unit or processes)
 	$(if $(LONG_$(PART)),,$(error PART must be unit, processes or all))
 	@$(MVN) -DskipTests pre-integration-test

@@ -46,7 +46,9 @@
     <!-- "make test" leaves out tests with the tags "long" and "slow", and starts real nodes only in CrashIT -->
     <test.groups/>
     <test.excluded.groups>long,slow</test.excluded.groups>
+    <slow.groups>slow</slow.groups>
     <integration.tests>**/CrashIT.java</integration.tests>
+    <integration.excluded.groups/>
     <!-- the number of JVMs for unit tests. The Makefile chooses it by the processors -->
     <forks>2</forks>
     <!-- most tests end before the optimising compiler pays off, and each processor has a JVM of its own. Only Linux has huge pages -->
@@ -371,7 +373,7 @@
           <execution>
             <id>slow</id>
             <configuration>
-              <groups>slow</groups>
+              <groups>${slow.groups}</groups>
               <excludedGroups>long</excludedGroups>
               <tempDir>slow</tempDir>
               <reportsDirectory>${project.build.directory}/slow-reports</reportsDirectory>
@@ -390,6 +392,7 @@
           <includes>
             <include>${integration.tests}</include>
           </includes>
+          <excludedGroups>${integration.excluded.groups}</excludedGroups>
           <!-- the jar lacks most of src/lab -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <!-- the processes under test run the packaged jar -->
@@ -647,6 +650,15 @@
         <test.groups>long</test.groups>
         <test.excluded.groups/>
         <integration.tests>%regex[.*/(?!Crash)\w+IT.class]</integration.tests>
+      </properties>
+    </profile>
+    <!-- "make check", together with the profile "long": the real nodes without a tag, and the unit tests with the tag "check" -->
+    <profile>
+      <id>check</id>
+      <properties>
+        <test.groups>long &amp; check</test.groups>
+        <slow.groups>slow &amp; check</slow.groups>
+        <integration.excluded.groups>long</integration.excluded.groups>
       </properties>
     </profile>
     <!-- a test that you name runs even if it is long -->

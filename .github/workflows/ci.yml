@@ -3,17 +3,23 @@ on:
   push:
     branches: [main] # other branches run through their pull requests
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
 permissions:
   contents: read
 jobs:
   test:
     name: ${{ matrix.part }}, Java ${{ matrix.java }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        part: [main, long-unit, long-processes, large-worlds]
+        # Pull requests get the short check. The branch main gets everything, and the nightly run also soaks.
+        part: >-
+          ${{ fromJSON(github.event_name == 'pull_request' && '["check"]'
+          || github.event_name == 'schedule' && '["main", "long-unit", "long-processes", "large-worlds", "soak"]'
+          || '["main", "long-unit", "long-processes", "large-worlds"]') }}
         java: [17, 25]
     steps:
       - uses: actions/checkout@v6

@@ -8,7 +8,7 @@ log=target/tests.log
 mkdir -p target
 rm -rf target/*-reports
 export SKIPPED_TESTS=$PWD/target/skipped-tests.txt # the class SkippedTests writes it
-: >"$SKIPPED_TESTS"
+[[ -n ${KEEP_SKIPPED_TESTS:-} ]] || : >"$SKIPPED_TESTS"
 
 # Prints a line when a phase begins, and otherwise every 30 s. Maven creates the folder for the reports of a phase when it begins.
 report() {

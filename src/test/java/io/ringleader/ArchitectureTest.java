@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks which roots and packages use which, and which classes use threads, clocks, files and sockets. */
 @Tag("slow")
+@Tag("check")
 class ArchitectureTest {
     private static final String ROOT = "io.ringleader.";
     private static final int METHOD_MAX_LINES = 70;
@@ -342,6 +343,7 @@ class ArchitectureTest {
     @Test
     void aLongUnitTestWaitsForNoProcessAndHasNoTimeout() {
         assertThat(sources("test"))
+                .filteredOn(file -> !file.toString().endsWith("IT.java"))
                 .filteredOn(
                         file -> read(file).stream().anyMatch(line -> line.trim().equals("@Tag(\"long\")")))
                 .isNotEmpty()

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Pins the cases over which a user's program can write a {@code switch} without a {@code default}. */
 @Tag("long")
+@Tag("check")
 class PublishedCasesTest {
     private static final String ROOT = "io.ringleader.";
 

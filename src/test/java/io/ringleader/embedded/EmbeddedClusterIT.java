@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jctools.queues.MpscArrayQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -22,6 +23,7 @@ import org.tomlj.Toml;
 
 @Timeout(180)
 @ExtendWith(QuietLog.class)
+@Tag("long")
 class EmbeddedClusterIT {
     private static SocketClient connect(EmbeddedCluster cluster, int node) throws IOException {
         return new SocketClient(cluster.addresses().get(node - 1).getPort());

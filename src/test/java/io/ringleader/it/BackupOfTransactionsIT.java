@@ -16,12 +16,14 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Makes backups while transactions move money between partitions. Each backup must have all of the money. */
 @Timeout(240)
+@Tag("long")
 class BackupOfTransactionsIT {
     private static final int ACCOUNTS = 40;
     private static final int MONEY_EACH = 1_000;

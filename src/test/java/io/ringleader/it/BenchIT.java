@@ -9,12 +9,14 @@ import io.ringleader.lab.bench.BenchOptions.Protocol;
 import io.ringleader.lab.bench.BenchResult;
 import io.ringleader.lab.bench.LoadGenerator;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The load generator against real nodes. */
+@Tag("long")
 class BenchIT {
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A node is down until the other nodes have deleted log entries that it needs. When it is back, it receives snapshots.
  * Then its replicas equal those of the other nodes byte for byte.
  */
+@Tag("long")
 class CatchUpIT {
     private static final int SNAPSHOT_LOG_BYTES = 64 << 10;
     /** Large enough that a snapshot of a partition takes several messages. */

@@ -18,6 +18,7 @@ import net.spy.memcached.CASValue;
 import net.spy.memcached.ConnectionFactoryBuilder.Protocol;
 import net.spy.memcached.MemcachedClient;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** All operations of popular client libraries work at every node, in both protocols. */
 @Timeout(60)
+@Tag("long")
 class ClientLibrariesIT {
     private static final long TIMEOUT_MILLIS = 20_000;
 

@@ -22,6 +22,7 @@ import net.spy.memcached.MemcachedClient;
 import net.spy.memcached.auth.AuthDescriptor;
 import net.spy.memcached.auth.PlainCallbackHandler;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** In a cluster with an {@code auth_file}, nodes serve only clients that log in, by SASL or in the text protocol. */
 @Timeout(60)
+@Tag("long")
 class ClientLoginIT {
     private static final long TIMEOUT_MILLIS = 20_000;
     private static final String USER = "ann";

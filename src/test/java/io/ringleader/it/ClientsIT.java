@@ -6,6 +6,7 @@ import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What depends on the real process of a node: the limits of its sockets, and the facts that it reports. */
 @Timeout(60)
+@Tag("long")
 class ClientsIT {
     @RegisterExtension
     static final Processes PROCESSES = Processes.untilEndOfClass();

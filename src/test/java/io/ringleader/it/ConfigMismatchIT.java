@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes with contradictory configurations refuse each other, and both logs say why. */
 @Timeout(180)
+@Tag("long")
 class ConfigMismatchIT {
     private static final Duration REFUSED = Duration.ofSeconds(30);
 

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * several tests may run at once.
  */
 @Timeout(180)
+@Tag("long")
 class DocumentedCommandsIT {
     private static final Path ROOT = Path.of("").toAbsolutePath();
     private static final Duration READY = Duration.ofSeconds(60);

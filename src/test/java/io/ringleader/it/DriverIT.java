@@ -43,12 +43,14 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the library's driver in processes of {@link RegisterServer}. -Ddriver.seed repeats the faults of a run. */
+@Tag("long")
 class DriverIT {
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final List<Integer> IDS = List.of(1, 2, 3, 4);
@@ -128,8 +130,11 @@ class DriverIT {
         assertThat(host.output()).contains("Replica 3 has all commands: true");
     }
 
+    /** Leaves out each release whose package {@code driver} is equal to that of the next release. */
     static List<EarlierRelease> releasesWithDriver() {
-        return EarlierRelease.since("0.5.0");
+        return EarlierRelease.since("0.5.0").stream()
+                .filter(release -> !List.of("0.7.0", "0.9.0", "0.10.0").contains(release.number()))
+                .toList();
     }
 
     @ParameterizedTest

@@ -22,10 +22,12 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Compiles and runs the examples with only ringleader-raft.jar and java.base. */
+@Tag("long")
 class ExampleIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<Integer> IDS = List.of(1, 2, 3);

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * <p>Each seed is one cluster. {@code -Dringleader.greedy.seconds=3600} runs more seeds, and
  * {@code -Dringleader.greedy.seed=N} sets the first one.
  */
+@Tag("long")
 class GreedyClientsIT {
     private static final long SECONDS = Long.getLong("ringleader.greedy.seconds", 45);
     private static final long FIRST_SEED = Long.getLong("ringleader.greedy.seed", 1);

@@ -12,12 +12,14 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node with a small heap continues to serve while others leave connections open, or do not read their answers. */
 @Timeout(120)
+@Tag("long")
 class IdleConnectionsIT {
     private static final int HEAP_MIB = 96;
     /** Resident memory: the heap, and what a Java virtual machine needs besides. */

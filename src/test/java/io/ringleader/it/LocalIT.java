@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs {@code ringleader local} as a new user does, and checks its output and its effects. */
 @Timeout(120)
+@Tag("long")
 class LocalIT {
     private static final int NODES = 3;
     private static final int PEER_PORT_OFFSET = 1_000;

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Compares the answers before, during and after a login with those of an original memcached that has the same file of
  * users. The test sends one request at a time, because memcached answers only a part of a pipeline before the login.
  */
+@Tag("long")
 class LoginDifferentialIT {
     private static final int SCRIPTS = 40;
     private static final long SEED = Long.getLong("ringleader.differential.seed", 1);

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -24,6 +25,15 @@ class OtherReleaseIT {
         return KeptFiles.ofAllReleases();
     }
 
+    static List<EarlierRelease> oldestAndNewestRelease() {
+        return List.of(EarlierRelease.all().get(0), EarlierRelease.last());
+    }
+
+    static List<EarlierRelease> releasesInBetween() {
+        List<EarlierRelease> all = EarlierRelease.all();
+        return all.subList(1, all.size() - 1);
+    }
+
     static List<EarlierRelease> releasesWithRepartitions() {
         return EarlierRelease.since("1.0.0");
     }
@@ -32,6 +42,7 @@ class OtherReleaseIT {
         return EarlierRelease.since("0.5.0");
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("releases")
     @Timeout(120)
@@ -65,6 +76,7 @@ class OtherReleaseIT {
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("releasesWithTrash")
     @Timeout(120)
@@ -89,10 +101,18 @@ class OtherReleaseIT {
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
-    @MethodSource("io.ringleader.it.EarlierRelease#all")
+    @MethodSource("releasesInBetween")
     @Timeout(300)
-    void aClusterGoesOnWithAllItemsOfAnEarlierOne(EarlierRelease release) throws Exception {
+    void aClusterGoesOnWithAllItemsOfAReleaseInBetween(EarlierRelease release) throws IOException {
+        aClusterGoesOnWithAllItemsOfAnEarlierOne(release);
+    }
+
+    @ParameterizedTest
+    @MethodSource("oldestAndNewestRelease")
+    @Timeout(300)
+    void aClusterGoesOnWithAllItemsOfAnEarlierOne(EarlierRelease release) throws IOException {
         requireAllItems(ProcessCluster.ofEarlierRelease(processes, KeptFiles.cluster(release.commit()), Map.of())
                 .start());
     }
@@ -109,7 +129,8 @@ class OtherReleaseIT {
         requireAllItems(cluster);
         try (SocketClient client = cluster.node(1).connect()) {
             String repeated = "once order:{17} 0\r\ndelete cart:{17}\r\n";
-            assertThat(client.store("append", "ringleader:transaction", repeated)).isEqualTo("STORED");
+            assertThat(client.store("append", "ringleader:transaction", repeated))
+                    .isEqualTo("STORED");
             assertThat(client.get("cart:{17}")).contains("full");
         }
     }

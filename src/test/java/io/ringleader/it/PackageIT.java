@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Installs the Debian package into a directory, and starts a node and a proxy with the commands of their systemd units.
  */
 @Timeout(240)
+@Tag("long")
 class PackageIT {
     private static final List<String> TOOLS = List.of("jlink", "dpkg-deb");
 

@@ -6,12 +6,14 @@ import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** No process without partition keys may work in a cluster with partition keys, because it would misplace keys. */
 @Timeout(180)
+@Tag("long")
 class PartitionKeysIT {
     private static final Map<String, Object> WITH_KEYS =
             Map.of("cluster.partition_keys", true, "cluster.allow_proxies", true);

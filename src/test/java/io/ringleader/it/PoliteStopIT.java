@@ -7,11 +7,13 @@ import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node that is told to stop transfers its leaderships, and answers the commands that it has executed. */
+@Tag("long")
 class PoliteStopIT {
     private static final int PARTITIONS = 64;
     private static final int ENDED_BY_INT = 130;

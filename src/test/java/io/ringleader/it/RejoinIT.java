@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The data directory of a killed node is replaced or damaged. The node rejoins, and becomes a full member again. */
+@Tag("long")
 class RejoinIT {
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node lacks file descriptors, heap or the lock of its data directory. */
+@Tag("long")
 class ResourcesIT {
     private static final int OPEN_FILES = 150;
     private static final int HEAP_MIB = 96;

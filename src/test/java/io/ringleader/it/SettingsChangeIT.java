@@ -12,12 +12,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The settings of a cluster change while a client writes at one node, and reads its write at another node. */
 @Timeout(240)
+@Tag("long")
 class SettingsChangeIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Real nodes with the least disk that the manual allows. Each node has a file system of its own. */
+@Tag("long")
 class SmallDiskIT {
     private static final int MEMORY_MIB = 64;
     private static final int DISK_MIB = 4 * MEMORY_MIB;

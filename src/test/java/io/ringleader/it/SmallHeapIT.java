@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node works with every heap with which it starts, and otherwise says which heap it needs. */
+@Tag("long")
 class SmallHeapIT {
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Monitoring tools that were written for memcached can read a node's {@code stats}. */
 @Timeout(120)
+@Tag("long")
 class StatsIT {
     /** The forms of values. The first form that fits is the form of a value. */
     private static final List<String> FORMS = List.of(

@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The page of a running cluster, in a browser. */
 @Timeout(180)
+@Tag("long")
 class StatusPageIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 

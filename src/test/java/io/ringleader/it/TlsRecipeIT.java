@@ -16,12 +16,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the recipe for TLS in docs/tls.md with real HAProxies. Only addresses and directories are replaced. */
 @Timeout(120)
+@Tag("long")
 class TlsRecipeIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<Integer> TLS_PORTS = List.of(Ports.free(), Ports.free(), Ports.free());

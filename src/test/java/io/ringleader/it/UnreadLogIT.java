@@ -6,11 +6,13 @@ import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(180)
+@Tag("long")
 class UnreadLogIT {
     private static final int ENDED_BY_SIGTERM = 128 + 15;
 

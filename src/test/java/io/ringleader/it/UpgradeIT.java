@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -72,7 +73,25 @@ class UpgradeIT {
     @Test
     @Timeout(600)
     void clientsOfNodesAndOfOldAndNewProxiesNoticeNothingOfAnUpgradeWithFaults() throws Exception {
-        Path before = EarlierRelease.last().jar();
+        EarlierRelease last = EarlierRelease.last();
+        upgradeWithFaults(last.jar(), List.of(last));
+        if (!last.hasOlderProtocol()) {
+            install(cluster.node(3), last.jar()); // with equal formats, the way back stays open
+        }
+        requireRightAnswers();
+    }
+
+    @Tag("long")
+    @Test
+    @Timeout(600)
+    void anUpgradeOfTheProtocolServesProxiesOfAllReleasesAndClosesTheWayBack() throws Exception {
+        Path before = EarlierRelease.lastWithOlderProtocol().jar();
+        upgradeWithFaults(before, releasesWithProxies());
+        requireRightAnswers();
+        requireNoWayBack(before);
+    }
+
+    private void upgradeWithFaults(Path before, List<EarlierRelease> ofProxies) throws Exception {
         Map<String, Object> withCache = new HashMap<>(SETTINGS);
         withCache.putAll(Map.of(
                 "cluster.allow_proxies",
@@ -86,7 +105,7 @@ class UpgradeIT {
         cluster = new ProcessCluster(processes, withCache);
         cluster.nodes.forEach(node -> node.withJar(before));
         cluster.start();
-        ProcessProxy[] proxies = startProxyOfEachRelease();
+        ProcessProxy[] proxies = startOldAndNewProxies(ofProxies);
         awaitLeader(cluster.node(1)); // otherwise the first transfers of leaderships would delay expiry, like a step
         long setNanos = System.nanoTime();
         try (SocketClient client = cluster.node(2).connect()) {
@@ -124,11 +143,10 @@ class UpgradeIT {
             cluster.node(2).start();
         });
 
-        requireRightAnswers();
         requireTimeToLive(setNanos);
-        requireNoWayBack(EarlierRelease.lastWithOlderProtocol().jar());
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("releasesWithProxies")
     @Timeout(200)
@@ -149,7 +167,26 @@ class UpgradeIT {
         assertThat(load.wrongAnswers(Duration.ofSeconds(20))).isEmpty();
     }
 
+    @Tag("long")
+    @Test
+    @Timeout(200)
+    void aProxyThatKnowsNoRepartitionsServesAfterOne() throws Exception {
+        Path before = EarlierRelease.of("0.10.0").jar();
+        cluster = ProcessCluster.started(processes, Map.of("cluster.allow_proxies", true));
+        lock("lock");
+        processes
+                .ringleader("repartition", "--config", cluster.config(), "--partitions=16", "--yes")
+                .with(0);
+        ProcessProxy proxy = new ProcessProxy(processes, before, cluster.clientAddresses());
+        proxy.awaitReady();
+        try (SocketClient client = proxy.connect()) {
+            assertThat(cluster.keyOfEachPartition("lock").values())
+                    .allSatisfy(key -> assertThat(client.get(key)).contains("x"));
+        }
+    }
+
     /** The queue of each key is never empty, and the transactions of the old proxy cannot wait in it. */
+    @Tag("long")
     @Test
     @Timeout(200)
     void anOldProxyCommitsBesideRivalsThatWaitInQueues() throws Exception {
@@ -197,6 +234,7 @@ class UpgradeIT {
     }
 
     /** In the second half, the three nodes run three releases. */
+    @Tag("long")
     @Test
     @Timeout(600)
     void locksHoldWhenLeadersOfSeveralReleasesTakeTurns() throws Exception {
@@ -248,9 +286,10 @@ class UpgradeIT {
         requireNoWayBack(before);
     }
 
-    private ProcessProxy[] startProxyOfEachRelease() throws IOException, InterruptedException {
+    private ProcessProxy[] startOldAndNewProxies(List<EarlierRelease> releases)
+            throws IOException, InterruptedException {
         List<ProcessProxy> proxies = new ArrayList<>();
-        for (EarlierRelease release : releasesWithProxies()) {
+        for (EarlierRelease release : releases) {
             proxies.add(new ProcessProxy(processes, release.jar(), cluster.clientAddresses()));
         }
         proxies.add(new ProcessProxy(processes, cluster.clientAddresses()));

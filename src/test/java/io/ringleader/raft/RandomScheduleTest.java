@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * clusters.
  */
 @Tag("long")
+@Tag("check")
 class RandomScheduleTest {
     private static final int EVENTS = 2_000;
     private static final String[] ACTIONS = {

@@ -95,6 +95,7 @@ class MalformedInputPropertyTest {
     }
 
     @Tag("long")
+    @Tag("check")
     @Property(tries = 1000)
     void damagedSnapshotsAreRefusedOrRestored(@ForAll("logs") List<Step> steps, @ForAll long seed) {
         PartitionStore store = new PartitionStore(1);

@@ -24,6 +24,7 @@ class PartitionStorePropertyTest {
     }
 
     @Tag("long")
+    @Tag("check")
     @Property(tries = 1500)
     void theStoreBehavesLikeTheNaiveModel(@ForAll("logs") List<Step> steps) {
         StoreBesideModel both = new StoreBesideModel();
@@ -32,6 +33,7 @@ class PartitionStorePropertyTest {
     }
 
     @Tag("long")
+    @Tag("check")
     @Property(tries = 400)
     void aReplicaRestoredFromSnapshotsStaysEqual(@ForAll("logs") List<Step> steps, @ForAll long seed) {
         Random random = new Random(seed);
@@ -64,6 +66,7 @@ class PartitionStorePropertyTest {
     }
 
     @Tag("long")
+    @Tag("check")
     @Property(tries = 400)
     void aCaptureIsTheStateOfItsIndexWhateverIsAppliedLater(@ForAll("logs") List<Step> steps, @ForAll long seed) {
         Random random = new Random(seed);

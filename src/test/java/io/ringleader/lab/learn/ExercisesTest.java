@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that each exercise fits the source, and that its tests fail as long as the rule is missing. */
 @Tag("long")
+@Tag("check")
 class ExercisesTest {
     private static final List<Path> CLASS_PATH = Arrays.stream(ChangedClasses.CLASS_PATH.split(File.pathSeparator))
             .map(Path::of)

@@ -11,11 +11,13 @@ import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that Raft does the same in Java and in JavaScript. {@code make play} compiles it to JavaScript. */
+@Tag("long")
 class PlayEngineIT {
     private static Chromium browser;
 

@@ -16,9 +16,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Opens the page of {@code make play} in a browser, plays lessons and levels, and types lines. */
+@Tag("long")
 class PlayPageIT {
     private static final String TWO_LEADERS_SOLVED =
             "#level/two-leaders/nodes+3;start+1+2+3;cut+1+3;timeout+1;timeout+3;stabilize";

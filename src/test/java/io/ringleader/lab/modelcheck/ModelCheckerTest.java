@@ -1,7 +1,7 @@
 package io.ringleader.lab.modelcheck;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +21,7 @@ class ModelCheckerTest {
     private static final Logger log = LoggerFactory.getLogger(ModelCheckerTest.class);
     private static final int MAX_STATES = 40_000_000;
     private static final String SMALL_WORLDS = "REPORTS_OF_THREE|FIGURE_8|CHANGE_OF_ONE";
+    private static final String LARGE_WORLDS = "LARGE_.*";
 
     @ParameterizedTest
     @EnumSource(mode = Mode.MATCH_ANY, names = SMALL_WORLDS)
@@ -29,11 +30,19 @@ class ModelCheckerTest {
     }
 
     @Tag("long")
+    @Tag("check")
     @ParameterizedTest
-    @EnumSource(mode = Mode.MATCH_NONE, names = SMALL_WORLDS)
-    void noStateOfALargerWorldBreaksAProperty(World world) {
-        assumeFalse(
-                world.name().startsWith("LARGE_") && System.getenv("LARGE_WORLDS_ARE_CHECKED") != null,
+    @EnumSource(mode = Mode.MATCH_NONE, names = SMALL_WORLDS + "|" + LARGE_WORLDS)
+    void noStateOfAMediumWorldBreaksAProperty(World world) {
+        explore(world);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(mode = Mode.MATCH_ANY, names = LARGE_WORLDS)
+    void noStateOfALargeWorldBreaksAProperty(World world) {
+        assumeTrue(
+                System.getenv("LARGE_WORLDS_ARE_CHECKED") == null,
                 ".ci/run has found that this world has passed with the same sources");
         explore(world);
     }

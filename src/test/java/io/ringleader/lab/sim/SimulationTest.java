@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /** Simulates whole clusters with a fixed set of seeds. {@code make sim SEED=n} repeats a single seed. */
 class SimulationTest {
     private static final int SEEDS_OF_SHORT_TEST = 2;
-    private static final int FIRST_SEED_OF_COVERAGE = 12;
+    private static final int FIRST_SEED_OF_COVERAGE = 41;
     private static final int SEEDS = 140;
     private static final int RUNS_WITH_DENSE_RIVALS = 6;
     private static final int SEEDS_RUN_TWICE = 5;
@@ -34,6 +34,7 @@ class SimulationTest {
     }
 
     @Tag("long")
+    @Tag("check")
     @Test
     void noFurtherRunBreaksAProperty() {
         int first = 1 + SEEDS_OF_SHORT_TEST;

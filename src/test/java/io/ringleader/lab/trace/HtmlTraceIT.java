@@ -16,10 +16,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens the page of a trace in a browser, presses keys, and clicks. */
+@Tag("long")
 class HtmlTraceIT {
     private static final List<TraceEvent> EVENTFUL = ExampleRun.eventful();
 

@@ -138,6 +138,7 @@ class WriteAheadLogCrashTest {
     }
 
     @Tag("long")
+    @Tag("check")
     @Example
     void aCutBeforeTheSnapshotThatFreedASegmentLosesNothingElse() throws IOException {
         aLastSegmentCutAnywhereLosesOnlyWhatComesAfterTheCut(8_179_867);
@@ -145,6 +146,7 @@ class WriteAheadLogCrashTest {
 
     /** Damages the last segment at every byte: shortens the file there, or overwrites the rest with zeros. */
     @Tag("long")
+    @Tag("check")
     @Property(tries = 3, shrinking = ShrinkingMode.OFF)
     void aLastSegmentCutAnywhereLosesOnlyWhatComesAfterTheCut(@ForAll long seed) throws IOException {
         MemoryDisk disk = new MemoryDisk(seed);

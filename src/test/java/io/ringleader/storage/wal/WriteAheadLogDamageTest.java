@@ -71,6 +71,7 @@ class WriteAheadLogDamageTest {
     }
 
     @Tag("long")
+    @Tag("check")
     @Test
     void everyBitFlipInAnAcknowledgedBatchThatIsNotTheLastIsReported() {
         for (String path : disk.paths()) {

@@ -86,6 +86,7 @@ class ItemPagesPropertyTest {
     }
 
     @Tag("long")
+    @Tag("check")
     @Property(tries = 25)
     void everyItemKeepsItsBytesWhateverHappensToOthers(@ForAll long seed) {
         Random random = new Random(seed);

@@ -53,6 +53,7 @@ class ItemTablePropertyTest {
     }
 
     @Tag("long")
+    @Tag("check")
     @Property(tries = 300)
     void theTableBehavesLikeAMap(@ForAll long seed, @ForAll @IntRange(min = 1, max = 40) int distinctHashes) {
         Random random = new Random(seed);

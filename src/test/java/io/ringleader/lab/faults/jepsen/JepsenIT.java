@@ -12,12 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One short run with all nemeses. {@code make jepsen} has the long ones. */
 @Timeout(150)
+@Tag("long")
 class JepsenIT {
     private static final long SEED = 17;
 

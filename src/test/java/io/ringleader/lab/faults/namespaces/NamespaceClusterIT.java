@@ -16,6 +16,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * without the checks of the cluster.
  */
 @Timeout(120)
+@Tag("long")
 class NamespaceClusterIT {
     private static final Duration SOON = Duration.ofSeconds(15);
     private static NamespaceCluster cluster;

@@ -1,0 +1,37 @@
+#!/usr/bin/env bash
+# Runs the linters and checks docs/play.html, while the other processor builds the jars of these earlier commits. The tests then
+# use the classes that the linter has compiled.
+#   src/lab/bin/prepare.sh 08f26fa0 91191aaa
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+
+# These builds download nothing, because two Mavens must not write the same file. If a build fails here, its test builds the
+# release later.
+build_releases() {
+    for commit; do
+        MVN="src/lab/bin/mvn.sh -q -B --offline" src/lab/bin/release-jar.sh "$commit" &>/dev/null || true
+    done
+}
+
+# Another JDK may compile to other bytes, so only JDK 17 checks the copy of the page.
+build_play() {
+    make --no-print-directory play
+    if [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}javac" --version) == "javac 17"* ]] && ! cmp -s target/play/index.html docs/play.html; then
+        echo 'docs/play.html is out of date. Run "make play-copy" with JDK 17, and commit the page.' >&2
+        exit 1
+    fi
+}
+
+# This build compiles nothing. It downloads the plugins that the releases need. It also downloads the libraries of the profile
+# "play", because Maven compiles everything again after it has downloaded a library.
+src/lab/bin/mvn.sh -q -B -Pplay -Dmaven.main.skip=true -Dmaven.test.skip=true package
+rm target/*.jar
+build_releases "$@" &
+releases=$!
+make --no-print-directory lint-scripts lint-chart &
+linters=$!
+make --no-print-directory lint-java
+build_play
+wait "$linters"
+wait "$releases"
+echo "The preparation took $SECONDS s."
