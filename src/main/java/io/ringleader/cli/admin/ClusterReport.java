@@ -147,7 +147,7 @@ public final class ClusterReport {
     /**
      * Returns whether the partition has all its replicas, and all are {@linkplain Survey#isInStep in step}. The report of the
      * leader is not enough. Suppose node 3 restarts and lacks 100,000 entries. Then the leader soon reports {@code replicate}
-     * for node 3, long before node 3 has all these entries. Only for nodes that the command has not asked, the leader's word counts.
+     * for node 3, long before node 3 has all these entries. The command trusts the leader only about nodes that it has not asked.
      */
     private boolean isWhole(int partition, NodeReport leader, List<Follower> followers) {
         List<Integer> ids = leader.followers(partition);

@@ -73,11 +73,20 @@ public final class Survey {
                 && node.number(partition, "applied_index", 0) >= goal.index;
     }
 
-    /** Returns whether a voter is not in step yet, so that it is worth asking again. */
+    /**
+     * Returns whether it is worth asking again, because a voter is not in step yet. A partition without a leader, or with a
+     * replica on a node that is down, does not count: it cannot get all its replicas in step.
+     */
     public boolean awaitsVoter() {
         return reports.stream()
-                .anyMatch(node -> node.replicas().stream()
-                        .anyMatch(partition -> votes(node, partition) && !isInStep(node, partition)));
+                .anyMatch(leader -> leader.replicas().stream()
+                        .anyMatch(partition -> leader.leads(partition) && awaitsVoter(leader, partition)));
+    }
+
+    private boolean awaitsVoter(NodeReport leader, int partition) {
+        List<Integer> followers = leader.followers(partition);
+        return reports.stream().allMatch(node -> node.isUp() || !followers.contains(node.id()))
+                && reports.stream().anyMatch(node -> votes(node, partition) && !isInStep(node, partition));
     }
 
     private static boolean votes(NodeReport node, int partition) {

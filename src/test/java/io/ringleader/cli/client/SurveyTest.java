@@ -59,6 +59,20 @@ class SurveyTest {
     }
 
     @Test
+    void nobodyWaitsForAPartitionWithoutALeader() {
+        assertThat(Survey.of(List.of(replica(2, "follower", 3, 100, 99))).awaitsVoter())
+                .isFalse();
+    }
+
+    @Test
+    void nobodyWaitsForAPartitionWithAReplicaThatIsDown() {
+        NodeReport leader = replica(1, "leader", 3, 100, 99);
+        leader.raft().put("0:lag_2", "1");
+        assertThat(Survey.of(List.of(leader, NodeReport.silent(2, "", "down"))).awaitsVoter())
+                .isFalse();
+    }
+
+    @Test
     void nobodyWaitsForALearner() {
         List<NodeReport> reports = leaderAndFollower(3, 100, 100);
         reports.get(1).raft().put("0:standing", "learner");
