@@ -135,14 +135,7 @@ final class Lifetimes extends PausingClients<SimCluster> {
         private void end(String read) {
             ages.look();
             WallTimes wall = watch.end();
-            // A conversation takes the time of the partition from a read, and that time may go back before the commit.
-            double gainedMillis = write.frame() == Frame.CONVERSATION ? age.setbackMillis() : 0;
-            Life life = new Life(
-                    key,
-                    sent.toString(),
-                    exptime.shortestMillis(wall),
-                    exptime.longestMillis(wall) + gainedMillis,
-                    age);
+            Life life = new Life(key, sent.toString(), exptime.shortestMillis(wall), longestMillis(wall), age);
             boolean isDone = answers.subList(0, answers.size() - 1).stream().allMatch(DONE.asMatchPredicate());
             if (isDone && (read.equals("EN") || read.startsWith("HD t"))) {
                 ages.restart(age);
@@ -156,12 +149,20 @@ final class Lifetimes extends PausingClients<SimCluster> {
             rest(client);
         }
 
+        /** A conversation that reads the item takes the time of the partition from the read. That time may go back before the commit. */
+        private double longestMillis(WallTimes wall) {
+            double millis = exptime.longestMillis(wall);
+            boolean reads = write.frame() == Frame.CONVERSATION && write.verb() != Verb.SET;
+            return reads && millis > 0 ? millis + age.setbackMillis() : millis;
+        }
+
         /** A request may miss the item that was just stored only if this item has expired. */
         private void requireReason(Life life) {
             boolean mayBeOver = write.verb().keepsExpiry() && age.most() >= life.shortestMillis;
             boolean isRefused = answers.contains("NOT_STORED")
                     && (!write.verb().needsItem() || answers.get(0).equals("STORED"));
-            if (write.frame() == Frame.ONE_REQUEST && isRefused && !mayBeOver) {
+            boolean isMistaken = answers.stream().anyMatch(answer -> answer.startsWith("CLIENT_ERROR"));
+            if (write.frame() == Frame.ONE_REQUEST && (isMistaken || (isRefused && !mayBeOver))) {
                 throw cluster.failure("A transaction is refused without a reason: " + life + " has got " + answers);
             }
         }
@@ -188,7 +189,7 @@ final class Lifetimes extends PausingClients<SimCluster> {
         };
         clients[client].send(command, answer -> {
             ages.look(); // a restart may have set the time back while the read waited
-            if (lives.contains(life)) {
+            if (lives.contains(life)) { // the age of a forgotten life stands still
                 judge(life, Math.min(least, life.age.least()), answer);
             }
             rest(client);
