@@ -124,10 +124,9 @@ public final class TransactionResolver implements ClusterListener {
         }
         // A starved node often loses healthy gateways for a moment, so it waits as long as for a proxy that it hears.
         boolean trustsSilence = !isStarved.getAsBoolean() || ageMillis >= LockTimes.leaderPins(timeoutMillis);
-        // Even a higher incarnation may have ended: a node can lose its power before it has saved or announced that
-        // number.
-        // If the incarnation is only too new for this node, the coordinator tries again, because the votes decide the
-        // outcome.
+        // Even a higher incarnation may have ended: a node can lose its power before it has announced that number.
+        // Suppose the coordinator lives, and its announcement is only late. Then ending the transaction costs a retry,
+        // but no result, because the votes decide.
         boolean isOfOtherProcess = incarnations.getOrDefault(id.node(), id.incarnation()) != id.incarnation();
         return isOfOtherProcess || (trustsSilence && !router.routes.reaches(id.node()));
     }

@@ -11,6 +11,9 @@ import java.nio.ByteBuffer;
  * @param newestStartTime the latest start time that the replica has seen
  */
 public record Notice(TransactionId id, int partition, byte vote, int part, long newestStartTime) {
+    /** Only a faulty proxy sends a later start time. Notices leave it out, because the clocks that follow it could overflow. */
+    public static final long START_TIME_MAX = 1L << 61;
+
     private static final int BYTES = TransactionId.BYTES + Integer.BYTES + 1 + Integer.BYTES + Long.BYTES;
 
     /** The id of the gateway that coordinates the transaction. */

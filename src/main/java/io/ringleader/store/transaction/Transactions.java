@@ -237,7 +237,7 @@ public final class Transactions {
         record.waitUntilMillis = items.timeMillis() + ByteWriter.getInt(buffer, at + TransactionCommands.LOCK_WAIT_AT);
         record.participants = TransactionCommands.participants(buffer, at);
         record.startTime = TransactionCommands.startTime(buffer, at);
-        if (record.hasStartTime()) {
+        if (record.hasStartTime() && record.startTime <= Notice.START_TIME_MAX) {
             newestStartTime = Math.max(newestStartTime, record.startTime);
             items.useSnapshotVersion6(); // version 7 includes version 6
         }
