@@ -4,7 +4,7 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.store.item.Item;
 import io.ringleader.store.transaction.RunExecutor;
-import io.ringleader.store.transaction.Transactions;
+import io.ringleader.store.transaction.TransactionSnapshot;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Map;
@@ -32,7 +32,7 @@ public final class CaptureItems {
     public CaptureItems(SnapshotCapture capture, long nowMillis) {
         this.capture = capture;
         timeMillis = Math.max(capture.timeMillis, nowMillis);
-        saved = Transactions.savedByRuns(capture.transactions);
+        saved = TransactionSnapshot.savedByRuns(capture.transactions);
         savedItems = saved.values().stream().filter(Objects::nonNull).iterator();
     }
 

@@ -17,6 +17,7 @@ import io.ringleader.store.transaction.Ballot;
 import io.ringleader.store.transaction.Ballot.Outcome;
 import io.ringleader.store.transaction.LastChanges;
 import io.ringleader.store.transaction.TransactionRecord;
+import io.ringleader.store.transaction.TransactionSnapshot;
 import io.ringleader.store.transaction.Transactions;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -361,7 +362,7 @@ final class TransactionStates {
         Transactions transactions = new Transactions(participant, items, counters, new LastChanges(0));
         transactions.enter(1);
         transactions.begin(Long.MAX_VALUE / 2, 1_000, CommandBatch.RULES);
-        transactions.restore(state.records[participant]);
+        TransactionSnapshot.restore(state.records[participant], transactions);
         ByteWriter command = new ByteWriter();
         if (op == Op.PREPARE) {
             ByteWriter parts = new ByteWriter();
@@ -389,7 +390,7 @@ final class TransactionStates {
             }
             state.written[participant] = true;
         }
-        state.records[participant] = transactions.snapshot();
+        state.records[participant] = TransactionSnapshot.of(transactions);
         return result.vote();
     }
 

@@ -10,11 +10,8 @@ import io.ringleader.mark.Marks;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandReader;
-import io.ringleader.store.command.ItemAttributes;
-import io.ringleader.store.command.MalformedBytesException;
 import io.ringleader.store.command.Notice;
 import io.ringleader.store.command.Op;
-import io.ringleader.store.command.Part;
 import io.ringleader.store.command.PartReader;
 import io.ringleader.store.command.TransactionCommands;
 import io.ringleader.store.command.TransactionId;
@@ -22,17 +19,12 @@ import io.ringleader.store.command.Vote;
 import io.ringleader.store.execute.ResultWriter;
 import io.ringleader.store.execute.StoreCounters;
 import io.ringleader.store.execute.StoreCounters.Counter;
-import io.ringleader.store.item.CacheFlush;
-import io.ringleader.store.item.Item;
-import io.ringleader.store.item.ItemDraft;
 import io.ringleader.store.item.Items;
 import io.ringleader.store.item.Prefetch;
 import io.ringleader.store.transaction.TransactionRecord.State;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,15 +58,15 @@ import java.util.stream.Stream;
  * transaction, so the coordinator can no longer withdraw it.
  *
  * <p>A PREPARE whose keys are taken waits in the {@link LockQueue}. A later entry gives it its vote, which the leader sends as a
- * {@link Notice}. The records and the queue are part of the replicated state. This class is not thread-safe.
+ * {@link Notice}. The records and the queue are part of the replicated state.
+ *
+ * <p>{@link Conditions} finds the vote, {@link ItemChanges} writes the items, and {@link TransactionSnapshot} saves the state.
+ * This class is not thread-safe.
  */
 public final class Transactions {
-    private static final byte[] EMPTY = {};
-
     private final int partition;
     private final Items items;
     private final StoreCounters counters;
-    private final LastChanges lastChanges;
     private final TransactionRecords records = new TransactionRecords();
     private final KeyLocks locks = new KeyLocks();
     private final LockQueue queue = new LockQueue();
@@ -82,7 +74,7 @@ public final class Transactions {
     private final OldProxyTurns turns = new OldProxyTurns(queue::onFreed);
     private final RunExecutor runs;
     private final PartReader parts = new PartReader();
-    private final ItemDraft draft = new ItemDraft();
+    private final ItemChanges changes;
     private final PreparedLimit prepared;
     private final Conditions conditions;
 
@@ -98,7 +90,7 @@ public final class Transactions {
         this.partition = partition;
         this.items = items;
         this.counters = counters;
-        this.lastChanges = lastChanges;
+        changes = new ItemChanges(items, counters, lastChanges);
         runs = new RunExecutor(items);
         prepared = new PreparedLimit(items);
         conditions = new Conditions(items, counters, prepared);
@@ -107,7 +99,7 @@ public final class Transactions {
     /** See {@code PartitionStore.release}. */
     public void release() {
         parts.release();
-        draft.release();
+        changes.release();
         runs.release();
         conditions.release();
     }
@@ -430,46 +422,6 @@ public final class Transactions {
         return hasLocks() ? Vote.BUSY : Vote.YES;
     }
 
-    /**
-     * Returns whether a snapshot of the transactions contains a {@link #hold} of this holder, and no prepared
-     * transaction. If not, a backup must not use the snapshot. Suppose a transaction was prepared here when the hold
-     * began. It may have been committed since then, although this replica does not know it yet. Then the backup would
-     * contain the changes of the transaction in other partitions, but not in this partition.
-     *
-     * @param snapshot the bytes that {@link #snapshot} has written
-     */
-    public static boolean isHeldBy(int holder, byte[] snapshot) {
-        if (snapshot.length == 0) {
-            return false;
-        }
-        FieldReader in = new FieldReader(snapshot);
-        for (int left = in.readCount(TransactionId.BYTES); left > 0; left--) {
-            if (TransactionRecord.read(in).state == State.PREPARED) {
-                return false;
-            }
-        }
-        LockBans saved = new LockBans(hash -> {});
-        saved.readFrom(in);
-        return saved.isHeldBy(holder);
-    }
-
-    /**
-     * Returns the old versions of the items that prepared runs have changed, see {@link RunExecutor#readSaved}.
-     *
-     * @param snapshot the bytes that {@link #snapshot} has written
-     */
-    public static Map<ByteBuffer, Item> savedByRuns(byte[] snapshot) {
-        Map<ByteBuffer, Item> saved = new HashMap<>();
-        FieldReader in = new FieldReader(snapshot);
-        for (int left = snapshot.length == 0 ? 0 : in.readCount(TransactionId.BYTES); left > 0; left--) {
-            TransactionRecord record = TransactionRecord.read(in);
-            if (record.isRun) {
-                RunExecutor.readSaved(record.parts, saved);
-            }
-        }
-        return saved;
-    }
-
     // ---- the queue
 
     /** Lets the transaction wait, and returns WAITING. If the queue is full of older waiters, returns BUSY. */
@@ -603,44 +555,12 @@ public final class Transactions {
                 "conditions hold from the vote to the commit");
         parts.reset(buffer, from, end - from);
         while (parts.next()) {
-            if (parts.changes()) {
-                lastChanges.changed(parts.hash(), record.id);
-            }
-            if (parts.has(Part.STORE)) {
-                store(parts);
-            } else if (parts.has(Part.REMOVE)) {
-                items.removeKey(buffer, parts.keyOffset, parts.keyLength);
-            }
+            changes.apply(parts, record.id);
             if (!record.hasStartTime()) {
                 turns.end(parts.hash());
             }
-            items.compact();
         }
         counters.count(Counter.TRANSACTIONS_COMMITTED);
-    }
-
-    private void store(PartReader part) {
-        long expiresAtMillis = part.has(Part.EXACT) ? part.exptime : items.expiryOf(part.exptime);
-        boolean hasNewCas = part.newCas == 0 && !part.has(Part.RENEW);
-        long cas = hasNewCas ? items.nextCas() : part.newCas;
-        counters.countIf(!part.has(Part.RENEW), Counter.ITEMS_STORED);
-        if (items.isPast(expiresAtMillis)) {
-            items.removeKey(part.buffer(), part.keyOffset, part.keyLength);
-            return;
-        }
-        draft.begin(part.buffer(), part.keyOffset, part.keyLength, items.timeMillis())
-                .value(part.buffer(), part.valueOffset(), part.valueLength())
-                .clientFlags(part.clientFlags)
-                .cas(cas)
-                .expiresAtMillis(expiresAtMillis)
-                .attributes(part.attributes);
-        Item renewed = part.has(Part.RENEW) ? conditions.visible(part) : null;
-        if (renewed != null) {
-            renewed.accessedAt(items.timeMillis()); // a touch counts as an access, as in memcached
-            draft.hintsOf(renewed);
-        }
-        boolean isNewValue = hasNewCas && !part.has(Part.ONCE);
-        items.put(isNewValue ? items.asPlainValue(draft) : draft);
     }
 
     /**
@@ -659,46 +579,12 @@ public final class Transactions {
                     items.reserve(-record.reservedBytes);
                     record.reservedBytes = 0;
                 } else if (rules >= 3) {
-                    removeFlushed(record.parts);
+                    changes.removeFlushed(record.parts);
                 }
-                record.parts = withoutItems(record.parts, cached);
+                record.parts = changes.withoutItems(record.parts, cached);
                 prepared.add(record.parts.length);
             }
         }
-    }
-
-    /**
-     * Removes the items of these keys that a {@link CacheFlush} hides. A run cannot find hidden items, so their expiry would
-     * stay pending. But a replica that loads a snapshot would let them expire.
-     */
-    private void removeFlushed(byte[] prepared) {
-        parts.reset(prepared, 0, prepared.length);
-        while (parts.next()) {
-            items.removeIfFlushed(prepared, parts.keyOffset, parts.keyLength);
-        }
-    }
-
-    private byte[] withoutItems(byte[] prepared, CachePrefixes cached) {
-        ByteWriter out = new ByteWriter();
-        parts.reset(prepared, 0, prepared.length);
-        for (int from = 0; parts.next(); from = parts.position()) {
-            if (parts.has(Part.STORE) && (cached == null || isCached(parts, cached))) {
-                new Part()
-                        .begin(prepared, parts.keyOffset, parts.keyLength)
-                        .remove()
-                        .writeTo(out);
-            } else {
-                out.putBytes(prepared, from, parts.position() - from);
-            }
-        }
-        return out.toByteArray();
-    }
-
-    private static boolean isCached(PartReader part, CachePrefixes cached) {
-        boolean isCopyOfName = part.newCas != 0
-                && (part.attributes & ItemAttributes.NO_NAME) == 0
-                && Part.isDone(part.buffer(), part.valueOffset(), part.valueLength());
-        return cached.matches(part.buffer(), part.keyOffset, part.keyLength) && !part.has(Part.ONCE) && !isCopyOfName;
     }
 
     // ---- locks
@@ -715,6 +601,15 @@ public final class Transactions {
             prepared.add(record.parts.length);
             items.reserve(record.reservedBytes);
         }
+    }
+
+    /** Adds a record of a snapshot, with its locks or its place in the queue. */
+    void restore(TransactionRecord record) {
+        add(record);
+        if (record.isRun) {
+            runs.deferExpiries(record.parts);
+        }
+        counters.countIf(record.state == State.PREPARED, Counter.TRANSACTIONS_RESTORED);
     }
 
     private void release(TransactionRecord record) {
@@ -767,6 +662,10 @@ public final class Transactions {
 
     public LockBans bans() {
         return bans;
+    }
+
+    OldProxyTurns turns() {
+        return turns;
     }
 
     // ---- for the resolver of transactions
@@ -841,57 +740,5 @@ public final class Transactions {
         queue.recount(records.all().stream()
                 .filter(each -> each.state == State.WAITING)
                 .toList());
-    }
-
-    // ---- snapshots
-
-    /** Returns whether a snapshot needs {@code StoreSnapshot.QUEUE_VERSION}. */
-    public boolean hasStartTimesOrTurns() {
-        return !turns.isEmpty() || records.all().stream().anyMatch(TransactionRecord::hasStartTime);
-    }
-
-    /** Returns the bytes for a snapshot; empty if there is nothing to remember. Equal states give equal bytes. */
-    public byte[] snapshot() {
-        if (records.isEmpty() && bans.isEmpty() && turns.isEmpty()) {
-            return EMPTY;
-        }
-        ByteWriter out = new ByteWriter();
-        Collection<TransactionRecord> all = records.all();
-        out.putInt(all.size());
-        all.forEach(record -> record.writeTo(out));
-        bans.writeTo(out);
-        if (!turns.isEmpty()) {
-            turns.writeTo(out);
-        }
-        return out.toByteArray();
-    }
-
-    /** Loads what {@link #snapshot} has written. */
-    public void restore(byte[] snapshot) {
-        if (snapshot.length == 0) {
-            return;
-        }
-        FieldReader in = new FieldReader(snapshot);
-        for (int left = in.readCount(TransactionId.BYTES); left > 0; left--) {
-            TransactionRecord record = TransactionRecord.read(in);
-            add(record);
-            if (record.isRun) {
-                runs.deferExpiries(record.parts);
-            }
-            counters.countIf(record.state == State.PREPARED, Counter.TRANSACTIONS_RESTORED);
-        }
-        bans.readFrom(in);
-        if (!in.isAtEnd()) {
-            turns.readFrom(in);
-        }
-        if (!in.isAtEnd()) {
-            throw new MalformedBytesException("Bytes follow the transactions of a snapshot.");
-        }
-        // Suppose a damaged snapshot contains a transaction twice. Then the second record has replaced the first, so
-        // snapshot() now returns other bytes.
-        if (!Arrays.equals(snapshot(), snapshot)) {
-            throw new MalformedBytesException(
-                    "The transactions of a snapshot are not written as a node writes them, for example not in order.");
-        }
     }
 }

@@ -4,7 +4,8 @@
  *
  * <pre>
  *   find the vote         Conditions, Updates, PreparedLimit
- *   remember the vote     TransactionRecord, TransactionRecords, FieldReader
+ *   remember the vote     TransactionRecord, TransactionRecords, TransactionSnapshot, FieldReader
+ *   change the items      ItemChanges
  *   locks                 KeyLocks, LockQueue, LockBans, OldProxyTurns
  *   pipelines             RunExecutor
  *   gets of several keys  LastChanges
