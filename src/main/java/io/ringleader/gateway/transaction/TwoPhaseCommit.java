@@ -35,7 +35,8 @@ import java.util.stream.IntStream;
  * can {@linkplain #withdraw withdraw} from its participants, so that they release its keys. It does so if a vote is late, or if it
  * waits and is <em>wounded</em>: an older transaction or a plain command waits for one of its keys. This prevents deadlocks.
  *
- * <p>You need two other files: {@link Vote} explains each answer, and {@link io.ringleader.store.transaction.Ballot} derives the outcome.
+ * <p>You need three other files: {@link Vote} explains each answer, {@link Votes} keeps the answers of this attempt, and
+ * {@link io.ringleader.store.transaction.Ballot} derives the outcome from them.
  */
 final class TwoPhaseCommit implements ResultHandler {
     private static final byte NONE = 0;
@@ -300,7 +301,18 @@ final class TwoPhaseCommit implements ResultHandler {
         }
     }
 
-    /** Called when the router has given up a request. The attempt repeats each request except a PREPARE. */
+    /**
+     * Called when the router has given up a request. The attempt repeats each request except a PREPARE:
+     *
+     * <pre>
+     * request   may it arrive?  case                     the attempt
+     * PREPARE   no              a higher incarnation     counts BUSY, so that another attempt follows
+     * PREPARE   no              otherwise                counts NOTHING, and so is dead
+     * PREPARE   yes             one participant          has an unknown outcome; sends WITHDRAW if it may be in the queue
+     * PREPARE   yes             several participants     sends WITHDRAW, whose answer counts as the vote
+     * others    yes or no                                sends the request again later
+     * </pre>
+     */
     @Override
     public void onFailure(boolean write, long slot, Failure failure) {
         int i = (int) slot;
