@@ -17,6 +17,8 @@ class MultiKeyGetTest extends SessionHarness {
 
     private final String one = side.key(0, 0);
     private final String two = side.key(1, 0);
+    /** In the same partition as {@link #one}. */
+    private final String neighbor = side.key(0, 1);
 
     /** Answers each key of the request with a value of one repeated letter. */
     private void answer(Asked asked, long appliedIndex, long changedAt, String key, String letters, long cas) {
@@ -77,6 +79,41 @@ class MultiKeyGetTest extends SessionHarness {
         answer(side.next(), HEARD + 1, HEARD + 1, "c");
         answer(side.next(), HEARD + 2, HEARD + 1, "b");
         assertThat(client.heard()).isEqualTo(values("c", "b"));
+    }
+
+    /** Answers the first reads of the next request. A transaction has changed their keys in the entry with this index. */
+    private void answerWith(long changedAt, String letter, String... keys) {
+        ByteWriter results = new ByteWriter();
+        for (String key : keys) {
+            ResultWriter.value(
+                    results, key.getBytes(US_ASCII), 0, key.length(), 0, changedAt, letter.getBytes(US_ASCII), 0, 1);
+        }
+        side.respond(BatchResult.ok(side.next().request().id(), keys.length, results.toByteArray())
+                .at(changedAt, 0, new long[] {changedAt}));
+    }
+
+    @Test
+    void keysThatArriveInOneAnswerAreReadOnce() {
+        hear();
+        client.says("get " + one + " " + neighbor + "\r\n");
+        answerWith(HEARD + 1, "b", one, neighbor);
+        assertThat(client.heard()).isEqualTo(valuesOfNeighbors("b"));
+        assertThat(side.asked).isEmpty();
+    }
+
+    @Test
+    void keysOfOnePartitionThatArriveInTwoAnswersAreReadAgain() {
+        hear();
+        client.says("get " + one + " " + neighbor + "\r\n");
+        answerWith(HEARD, "a", one);
+        answerWith(HEARD + 1, "b", neighbor);
+        assertThat(client.heard()).isEmpty();
+        answerWith(HEARD + 2, "c", one, neighbor);
+        assertThat(client.heard()).isEqualTo(valuesOfNeighbors("c"));
+    }
+
+    private String valuesOfNeighbors(String letter) {
+        return values(letter, letter).replace("VALUE " + two + " ", "VALUE " + neighbor + " ");
     }
 
     @Test
