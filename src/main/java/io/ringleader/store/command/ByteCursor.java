@@ -50,17 +50,17 @@ public abstract class ByteCursor {
 
     /** Reads an exptime: the expiry as a memcached client sends it, see {@link CommandWriter}. */
     final long readExptime() {
-        return readExptime(false);
-    }
-
-    /** @param isOfName whether this is the exptime of a {@linkplain Part#ONCE transaction's name} */
-    final long readExptime(boolean isOfName) {
         long exptime = readLong();
         if (unixTimes != null) {
-            exptime = isOfName ? unixTimes.ofNameToPartition(exptime) : unixTimes.toPartition(exptime);
+            exptime = toPartition(exptime);
             ByteWriter.setLong(buffer, position - Long.BYTES, exptime);
         }
         return exptime;
+    }
+
+    /** Called only if there are {@link #unixTimes}. */
+    long toPartition(long exptime) {
+        return unixTimes.toPartition(exptime);
     }
 
     /** Reads the length of the value, and then the value. */

@@ -69,7 +69,7 @@ public final class PartReader extends ByteCursor {
             readUpdate();
         } else if (has(Part.STORE)) {
             clientFlags = readInt();
-            exptime = has(Part.EXACT) ? readLong() : readExptime(has(Part.ONCE));
+            exptime = has(Part.EXACT) ? readLong() : readExptime();
             readValue();
         }
         attributes = 0;
@@ -92,6 +92,11 @@ public final class PartReader extends ByteCursor {
             case Op.TOUCH -> exptime = readExptime();
             default -> throw new MalformedBytesException("A part of a transaction has the illegal update " + op + ".");
         }
+    }
+
+    @Override
+    long toPartition(long exptime) {
+        return unixTimes.ofPartToPartition(exptime);
     }
 
     /** See {@link Part#isNew}. */

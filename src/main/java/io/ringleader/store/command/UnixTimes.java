@@ -11,8 +11,8 @@ public record UnixTimes(long senderMillis, long partitionMillis) {
     /** The largest exptime that is a duration: 30 days. A larger exptime is a point in time. */
     public static final long MAX_RELATIVE_SECONDS = 60 * 60 * 24 * 30;
 
-    /** The exptime of a transaction's name is a duration below this number, which is a date in 2001. */
-    private static final long NAME_DATES_FROM = 1_000_000_000;
+    /** The exptime of a {@link Part} is a duration below this number, which is almost 32 years, or a date in 2001. */
+    public static final long PART_DATES_FROM = 1_000_000_000;
 
     private static final long MILLIS_PER_SECOND = 1_000;
 
@@ -30,10 +30,22 @@ public record UnixTimes(long senderMillis, long partitionMillis) {
         return leftSeconds <= 0 ? -1 : leftSeconds;
     }
 
-    /** Suppose a name must last for 90 days: as a date in 1970, it would expire at once, and its transaction could be repeated. */
-    long ofNameToPartition(long exptime) {
-        boolean isLongDuration = exptime > MAX_RELATIVE_SECONDS && exptime < NAME_DATES_FROM;
-        return isLongDuration ? exptime + 1 + partitionMillis / MILLIS_PER_SECOND : toPartition(exptime);
+    /** Returns whether a {@link Part} with this exptime would store an item that has already expired. */
+    public static boolean isPastInPart(long exptime, long wallMillis) {
+        return !isLongDuration(exptime) && toDuration(exptime, wallMillis) < 0;
+    }
+
+    private static boolean isLongDuration(long exptimeOfPart) {
+        return exptimeOfPart > MAX_RELATIVE_SECONDS && exptimeOfPart < PART_DATES_FROM;
+    }
+
+    /**
+     * Converts the exptime of a {@link Part}. Suppose a transaction buys a voucher for 90 days: as a date in 1970, the voucher
+     * would expire at once, but the money would be gone. A transaction after {@code begin} keeps memcached's rule, because its
+     * gateway has already turned such a date into a removal.
+     */
+    long ofPartToPartition(long exptime) {
+        return isLongDuration(exptime) ? exptime + 1 + partitionMillis / MILLIS_PER_SECOND : toPartition(exptime);
     }
 
     /** @param exptime see {@link CommandWriter} */
