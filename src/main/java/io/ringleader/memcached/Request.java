@@ -181,6 +181,24 @@ public final class Request implements Encodable {
         return isAppend() && TransactionText.isKey(keyBuffer(), keyOffset(), keyLength);
     }
 
+    /**
+     * Whether this would store an item under the key for transactions. The gateway refuses such a request, because its client
+     * would mistake {@code STORED} for a commit. Only {@code ms} with {@code ME} is allowed, so that {@code restore} can bring back
+     * an item of an earlier release.
+     */
+    public boolean storesAtTransactionKey() {
+        if (!TransactionText.isKey(keyBuffer(), keyOffset(), keyLength) || isAppend()) {
+            return false;
+        }
+        if (itemCommand != null) {
+            return itemCommand.mayStore() && !(meta != null && itemCommand.isAdd());
+        }
+        return switch (op) {
+            case SET, ADD, REPLACE, CAS, PREPEND -> true;
+            default -> false;
+        };
+    }
+
     /** Whether this is an operator's order to change the ring. */
     public boolean isRingOrder() {
         return isAppend()

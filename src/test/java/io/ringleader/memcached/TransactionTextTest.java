@@ -11,6 +11,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class TransactionTextTest {
+    private static final long NOW_MILLIS = 1_700_000_000_500L;
+
     private final TransactionText text = new TransactionText(ProtocolLimits.ofItemMaxBytes(100));
     /** The keys that were read, in their order. An exclamation mark follows the name of the transaction. */
     private final List<String> keys = new ArrayList<>();
@@ -23,7 +25,7 @@ class TransactionTextTest {
         keys.clear();
         parts.clear();
         byte[] bytes = ("before" + value + "behind").getBytes(ISO_8859_1);
-        return text.read(bytes, 6, value.length(), (buffer, keyOffset, keyLength, part, isName) -> {
+        return text.read(bytes, 6, value.length(), NOW_MILLIS, (buffer, keyOffset, keyLength, part, isName) -> {
                     keys.add(new String(buffer, keyOffset, keyLength, ISO_8859_1) + (isName ? "!" : ""));
                     part.writeTo(parts);
                 })
@@ -68,6 +70,25 @@ class TransactionTextTest {
                 .isEqualTo(
                         "transaction line 2: bad command line format (byte 6 of the line is no printable ASCII character)");
         assertThat(read("\u00ff\u00fed\0e\0l\0")).endsWith("(byte 1 of the line is no printable ASCII character)");
+    }
+
+    @Test
+    void aNameThatWouldExpireAtOnceIsRefusedWithTheReason() {
+        assertThat(read("delete a\r\nonce n -1"))
+                .isEqualTo("transaction line 2: the name would expire at once, because -1 is negative; send seconds"
+                        + " below 1000000000 or a later Unix time; this request changed nothing, but an earlier request"
+                        + " with this name may have taken effect");
+        assertThat(keys).isEmpty();
+        for (long date : List.of(1_000_000_000L, 1_700_000_000L)) {
+            assertThat(read("once n " + date)).contains("the Unix time " + date + " has passed (now is 1700000000)");
+        }
+    }
+
+    @Test
+    void aNameThatLastsIsAccepted() {
+        for (long exptime : List.of(0L, 1L, 2_592_001L, 999_999_999L, 1_700_000_001L, 2_147_483_647L)) {
+            assertThat(read("once n " + exptime)).isEmpty();
+        }
     }
 
     @Test

@@ -51,6 +51,7 @@ public final class ClientTransactions {
 
     private final TransactionText text;
     private final Router router;
+    private final Clock clock;
     final Coordinator coordinator;
     final int itemMaxBytes;
     /**
@@ -91,6 +92,7 @@ public final class ClientTransactions {
         itemMaxBytes = limits.itemMaxBytes();
         text = new TransactionText(limits);
         this.router = router;
+        this.clock = clock;
         this.coordinator = coordinator;
         holds = new TransactionHolds(router, coordinator, clock);
     }
@@ -102,6 +104,7 @@ public final class ClientTransactions {
                 value,
                 0,
                 length,
+                clock.wallMillis(),
                 (buffer, keyOffset, keyLength, part, isName) ->
                         plan.add(router.partitionOf(buffer, keyOffset, keyLength), part, isName));
         return new Parsed(plan, mistake);

@@ -2,13 +2,16 @@ package io.ringleader.gateway.session;
 
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.isAudited;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.Request;
 import io.ringleader.memcached.RequestHandler;
 import io.ringleader.memcached.StatsWriter;
+import io.ringleader.memcached.TransactionText;
 import io.ringleader.memcached.VersionWriter;
+import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Part;
 import java.util.Optional;
 
@@ -76,6 +79,8 @@ final class Intake implements RequestHandler {
         login.countIfAnonymous();
         if (backpressure.isRefusing()) {
             backpressure.refuse(request, queue.tail() == firstNumber);
+        } else if (request.storesAtTransactionKey()) {
+            addMistake(request, TransactionText.NO_ITEM);
         } else if (partition != services.memory().severalPartitions) {
             addPlain(request, partition, keyHash);
         } else if (request.isForAllKeys()) {
@@ -97,6 +102,13 @@ final class Intake implements RequestHandler {
         if (added.isWrite() && request.isRetrieval()) {
             added.expect(request.keyLength() + services.limits().itemMaxBytes() + Command.OVERHEAD_BYTES);
         }
+    }
+
+    /** The error forbids the commit of an open transaction, even if the client has sent {@code noreply}. */
+    private void addMistake(Request request, String sentence) {
+        ByteWriter line = new ByteWriter();
+        request.reply().writeMistake(sentence, line);
+        queue.addLine(line.toByteArray()).setError(("CLIENT_ERROR " + sentence).getBytes(US_ASCII));
     }
 
     private static long hashOf(Request request) {

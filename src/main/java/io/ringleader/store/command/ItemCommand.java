@@ -146,6 +146,16 @@ public final class ItemCommand {
         return op == Op.STORE && mode == Op.APPEND && (options & Options.COMPARE) == 0;
     }
 
+    /** Whether the command is an add. */
+    public boolean isAdd() {
+        return op == Op.STORE && mode == Op.ADD;
+    }
+
+    /** Whether the command stores a value, or creates the item if it is missing. */
+    public boolean mayStore() {
+        return op == Op.STORE || (options & Options.VIVIFY) != 0;
+    }
+
     /** The exptime that the item gets; 0 if the command has none. */
     public long exptime() {
         return (options & Options.TOUCH) == 0 ? 0 : exptime;
