@@ -64,7 +64,7 @@ final class PartitionQueue {
      */
     long sequence;
 
-    /** Stays empty for entries of transactions, which wait for no lock. */
+    /** Stays empty for entries of transactions, because a PREPARE waits for a lock in the partition's own queue. */
     final DeferredCommands deferred = new DeferredCommands(this);
     /** One bit for each channel that needs another batch, see {@link #clearChannel}. */
     private int channelsToClear;
@@ -265,8 +265,8 @@ final class PartitionQueue {
 
     /**
      * Returns false for a repeated or relayed batch, because more batches would probably have to be repeated, too. But
-     * entries of transactions may use a relay. Suppose a proxy has a single link: a PREPARE that waited for another batch
-     * would miss the moment in which its key is free, and would starve.
+     * entries of transactions may use a relay. Suppose a proxy has a single link: a COMMIT that waited for another batch
+     * would keep its keys locked for one more round trip.
      */
     private boolean isOnUsualRoute(Batch batch) {
         return batch.attempts.isFirstAndDirect()
