@@ -21,6 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class TransactionAnswersIT {
     private static final String TRANSACTION = "ringleader:transaction";
+    /** With the binary protocol, XMemcached shows only the status of an error. */
+    private static final String INVALID = "Invalid arguments";
+
     private static final long TIMEOUT_MILLIS = 20_000;
     private static final int DAY_SECONDS = 24 * 60 * 60;
 
@@ -87,7 +90,7 @@ class TransactionAnswersIT {
         connect(isBinary);
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> client.append(TRANSACTION, "once x " + exptime + "\r\ndecr balance 30"))
-                    .hasMessageContaining("the name would expire at once");
+                    .hasMessageContaining(isBinary ? INVALID : "the name would expire at once");
         }
         assertThat(balance()).isEqualTo("100");
     }
@@ -97,7 +100,7 @@ class TransactionAnswersIT {
     void aSetInPlaceOfAnAppendIsAnErrorThatNamesAppend(boolean isBinary) throws Exception {
         connect(isBinary);
         assertThatThrownBy(() -> client.set(TRANSACTION, 0, "decr balance 60"))
-                .hasMessageContaining("send a transaction with append");
+                .hasMessageContaining(isBinary ? INVALID : "send a transaction with append");
         assertThat(client.<String>get(TRANSACTION)).isNull();
         assertThat(balance()).isEqualTo("100");
     }
