@@ -137,7 +137,9 @@ final class Lifetimes extends PausingClients<SimCluster> {
             WallTimes wall = watch.end();
             Life life = new Life(key, sent.toString(), exptime.shortestMillis(wall), longestMillis(wall), age);
             boolean isDone = answers.subList(0, answers.size() - 1).stream().allMatch(DONE.asMatchPredicate());
-            if (isDone && (read.equals("EN") || read.startsWith("HD t"))) {
+            if (isDone && write.verb() == Verb.ONCE && life.longestMillis <= 0) {
+                throw cluster.failure("A transaction commits although its name has expired: " + sent);
+            } else if (isDone && (read.equals("EN") || read.startsWith("HD t"))) {
                 ages.restart(age);
                 lives.add(life);
                 judge(life, 0, read);
@@ -156,12 +158,13 @@ final class Lifetimes extends PausingClients<SimCluster> {
             return reads && millis > 0 ? millis + age.setbackMillis() : millis;
         }
 
-        /** A request may miss the item that was just stored only if this item has expired. */
+        /** A request may miss the item that was just stored only if this item has expired. Only an expired name is a mistake. */
         private void requireReason(Life life) {
             boolean mayBeOver = write.verb().keepsExpiry() && age.most() >= life.shortestMillis;
             boolean isRefused = answers.contains("NOT_STORED")
                     && (!write.verb().needsItem() || answers.get(0).equals("STORED"));
-            boolean isMistaken = answers.stream().anyMatch(answer -> answer.startsWith("CLIENT_ERROR"));
+            boolean isNameOver = write.verb() == Verb.ONCE && life.shortestMillis <= 0;
+            boolean isMistaken = !isNameOver && answers.stream().anyMatch(answer -> answer.startsWith("CLIENT_ERROR"));
             if (write.frame() == Frame.ONE_REQUEST && (isMistaken || (isRefused && !mayBeOver))) {
                 throw cluster.failure("A transaction is refused without a reason: " + life + " has got " + answers);
             }

@@ -57,7 +57,7 @@ record TimedWrite(Frame frame, Verb verb, Exptime.Kind kind) {
     }
 
     Exptime drawExptime(Random random, long nowSeconds) {
-        long datesFrom = verb == Verb.ONCE ? Exptime.LATE_DATES_FROM : Exptime.MEMCACHED_DATES_FROM;
+        long datesFrom = frame == Frame.ONE_REQUEST && !verb.keepsExpiry() ? Exptime.LATE_DATES_FROM : Exptime.MEMCACHED_DATES_FROM;
         return new Exptime(kind.draw(random, nowSeconds), datesFrom);
     }
 
