@@ -2,7 +2,7 @@
 # Installs programs that tests need, unless they are there: all of them, or those that you name. Installing needs root and apt-get.
 #   src/lab/bin/install.sh memcached chromium
 set -euo pipefail
-(($#)) || set -- memcached promtool chromium ip pymemcache php dalli lintian cc haproxy openssl
+(($#)) || set -- memcached promtool chromium ip pymemcache python-memcached php dalli lintian cc haproxy openssl
 
 has() { command -v "$@" >/dev/null; }
 packages=()
@@ -13,6 +13,7 @@ for name; do
         chromium) [[ -n ${CHROMIUM:-} ]] || has chromium chromium-browser google-chrome || packages+=(chromium fonts-dejavu-core) ;;
         ip) has ip || packages+=(iproute2) ;;
         pymemcache) /usr/bin/python3 -c 'import pymemcache' 2>/dev/null || packages+=(python3-pymemcache) ;;
+        python-memcached) /usr/bin/python3 -c 'import memcache' 2>/dev/null || packages+=(python3-memcache) ;;
         php) php --ri memcached &>/dev/null || packages+=(php-cli php-memcached) ;;
         dalli) ruby -rdalli -e '' 2>/dev/null || packages+=(ruby ruby-dalli) ;;
         phpcs) has phpcs || packages+=(php-codesniffer) ;;
