@@ -3,6 +3,9 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import net.spy.memcached.CachedData;
 import net.spy.memcached.MemcachedClient;
@@ -11,10 +14,13 @@ import net.spy.memcached.ops.StatusCode;
 import net.spy.memcached.transcoders.SerializingTranscoder;
 
 /**
- * Collects commands, and sends them in one request. An invalid key or number throws, and adds no command.
+ * Collects commands, and sends them in one request. A refused call throws, and adds no command.
  *
- * <p>A command that stores a value also replaces the expiry and the flags of the item. An exptime of 0 means forever.
- * Above 30 days, an exptime is a Unix time, except for once.
+ * <p>Give whole keys: this class does not add the prefix of a framework.
+ * Use once. Without it, a client that sends again may apply the transaction twice, or report false after a success.
+ *
+ * <p>A command that stores a value also replaces the expiry and the flags of the item.
+ * An exptime is in seconds. 0 means forever, and 10^9 or more is a Unix time.
  * With the flags 0, spymemcached reads a value as a string in UTF-8.
  */
 public final class Transaction {
@@ -30,6 +36,8 @@ public final class Transaction {
 
     private final MemcachedClient client;
     private final ByteArrayOutputStream commands = new ByteArrayOutputStream();
+    private final Set<String> uses = new HashSet<>();
+    private boolean isSent;
 
     public Transaction(MemcachedClient client) {
         this.client = client;
@@ -52,11 +60,19 @@ public final class Transaction {
     }
 
     public Transaction append(String key, byte[] value) {
-        return command("append", key, 0, 0, value.length).line(value);
+        return append(key, value, false);
+    }
+
+    public Transaction append(String key, byte[] value, boolean uncompressed) {
+        return lengthen("append", key, value, uncompressed);
     }
 
     public Transaction prepend(String key, byte[] value) {
-        return command("prepend", key, 0, 0, value.length).line(value);
+        return prepend(key, value, false);
+    }
+
+    public Transaction prepend(String key, byte[] value, boolean uncompressed) {
+        return lengthen("prepend", key, value, uncompressed);
     }
 
     public Transaction incr(String key, long amount) {
@@ -85,6 +101,7 @@ public final class Transaction {
 
     /** Returns true for STORED and false for NOT_STORED. After an exception, the transaction may take effect or not. */
     public boolean commit() throws InterruptedException, ExecutionException {
+        isSent = true;
         OperationFuture<Boolean> answer = client.append("ringleader:transaction", commands.toByteArray(), UNCHANGED);
         boolean isStored = answer.get();
         if (!isStored && answer.getStatus().getStatusCode() != StatusCode.ERR_NOT_STORED) {
@@ -93,7 +110,25 @@ public final class Transaction {
         return isStored;
     }
 
+    private Transaction lengthen(String verb, String key, byte[] value, boolean uncompressed) {
+        if (!uncompressed && clientCompresses()) {
+            throw new IllegalArgumentException("This client compresses long values, and " + verb
+                    + " would damage such an item. If the item is never compressed, pass true as the third argument.");
+        }
+        return command(verb, key, 0, 0, value.length).line(value);
+    }
+
+    /** A transcoder does not tell its settings, so this method tries a long value. */
+    private boolean clientCompresses() {
+        int length = Math.min(1 << 20, client.getTranscoder().getMaxSize());
+        return client.getTranscoder().encode("x".repeat(length)).getData().length < length;
+    }
+
     private Transaction command(String verb, String key, long... numbers) {
+        if (isSent) {
+            throw new IllegalStateException(
+                    "This transaction has been sent. Create a new Transaction for more commands.");
+        }
         if (!key.matches("[^\\x00-\\x20\\x7f]+") || key.getBytes(UTF_8).length > 250) {
             throw new IllegalArgumentException("A key needs 1 to 250 bytes, without spaces or control characters.");
         }
@@ -104,6 +139,15 @@ public final class Transaction {
             }
             text.append(' ').append(number);
         }
+        List<String> newUses = verb.equals("once")
+                ? List.of("check " + key, "change " + key, "once")
+                : List.of((verb.equals("check") ? "check " : "change ") + key);
+        if (newUses.stream().anyMatch(uses::contains)) {
+            throw new IllegalArgumentException(
+                    "A transaction has at most one name, and one check and one change per key. Merge the commands: "
+                            + key);
+        }
+        uses.addAll(newUses);
         return line(text.toString().getBytes(UTF_8));
     }
 

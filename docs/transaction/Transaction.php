@@ -5,18 +5,24 @@
 namespace Ringleader;
 
 use InvalidArgumentException;
+use LogicException;
 use Memcached;
 use RuntimeException;
 
 /**
- * Collects commands, and sends them in one request. An invalid key or number throws, and adds no command.
+ * Collects commands, and sends them in one request. A refused call throws a LogicException, and adds or sends nothing.
  *
- * A command that stores a value also replaces the expiry and the flags of the item. An exptime of 0 means forever.
- * Above 30 days, an exptime is a Unix time, except for once.
+ * Give whole keys: this class does not add the prefix of a framework such as Laravel or Symfony.
+ * Use once. Without it, a client that sends again may apply the transaction twice, or report false after a success.
+ *
+ * A command that stores a value also replaces the expiry and the flags of the item.
+ * An exptime is in seconds. 0 means forever, and 10^9 or more is a Unix time.
  */
 final class Transaction
 {
     private string $commands = '';
+    private array $uses = [];
+    private bool $isSent = false;
 
     public function __construct(private Memcached $client)
     {
@@ -42,14 +48,14 @@ final class Transaction
         return $this->store('cas', $key, $value, $exptime, $flags, $casId);
     }
 
-    public function append(string $key, string $value): self
+    public function append(string $key, string $value, bool $uncompressed = false): self
     {
-        return $this->store('append', $key, $value, 0, 0);
+        return $this->lengthen('append', $key, $value, $uncompressed);
     }
 
-    public function prepend(string $key, string $value): self
+    public function prepend(string $key, string $value, bool $uncompressed = false): self
     {
-        return $this->store('prepend', $key, $value, 0, 0);
+        return $this->lengthen('prepend', $key, $value, $uncompressed);
     }
 
     public function incr(string $key, int $amount): self
@@ -95,6 +101,7 @@ final class Transaction
                 'A transaction needs a client without OPT_PREFIX_KEY, OPT_NOREPLY and OPT_BUFFER_WRITES.'
             );
         }
+        $this->isSent = true;
         $compresses = $client->getOption(Memcached::OPT_COMPRESSION);
         $client->setOption(Memcached::OPT_COMPRESSION, false); // otherwise append sends nothing
         try {
@@ -109,6 +116,17 @@ final class Transaction
         }
     }
 
+    private function lengthen(string $verb, string $key, string $value, bool $uncompressed): self
+    {
+        if ($this->client->getOption(Memcached::OPT_COMPRESSION) && !$uncompressed) {
+            throw new InvalidArgumentException(
+                "This client compresses long values, and $verb would damage such an item. "
+                . 'If the item is never compressed, pass uncompressed: true.'
+            );
+        }
+        return $this->store($verb, $key, $value, 0, 0);
+    }
+
     private function store(string $verb, string $key, string $value, int $exptime, int $flags, int ...$casId): self
     {
         $this->command($verb, $key, $flags, $exptime, strlen($value), ...$casId);
@@ -118,12 +136,26 @@ final class Transaction
 
     private function command(string $verb, string $key, int ...$numbers): self
     {
+        if ($this->isSent) {
+            throw new LogicException('This transaction has been sent. Create a new Transaction for more commands.');
+        }
         if (!preg_match('/\A[^\x00-\x20\x7f]{1,250}\z/', $key)) {
             throw new InvalidArgumentException('A key needs 1 to 250 bytes, without spaces or control characters.');
         }
         if (min([0, ...$numbers]) < 0) {
             throw new InvalidArgumentException('A number must not be negative.');
         }
+        $uses = match ($verb) {
+            'check' => ["check $key" => true],
+            'once' => ["check $key" => true, "change $key" => true, 'once' => true],
+            default => ["change $key" => true],
+        };
+        if (array_intersect_key($uses, $this->uses)) {
+            throw new InvalidArgumentException(
+                "A transaction has at most one name, and one check and one change per key. Merge the commands: $key"
+            );
+        }
+        $this->uses += $uses;
         $this->commands .= implode(' ', [$verb, $key, ...$numbers]) . "\r\n";
         return $this;
     }

@@ -5,18 +5,25 @@ import re
 from typing import Any
 
 _KEY = "ringleader:transaction"
+_LONG_VALUE = bytes(1 << 20)
 
 
 class Transaction:
-    """Collects commands, and sends them in one request. An invalid key or number raises a ValueError, and adds no command.
+    """Collects commands, and sends them in one request. A refused call raises a ValueError, and adds or sends nothing.
 
-    A command that stores a value also replaces the expiry and the flags of the item. An exptime of 0 means forever.
-    Above 30 days, an exptime is a Unix time, except for once.
+    Give whole keys: this class does not add the prefix of a framework such as Django.
+    Use once. Without it, a client that sends again may apply the transaction twice, or report False after a success.
+
+    A command that stores a value also replaces the expiry and the flags of the item.
+    An exptime is in seconds. 0 means forever, and 10^9 or more is a Unix time.
+    Use append and prepend only for items that are not compressed.
     """
 
     def __init__(self, client: Any) -> None:
         self._client = client
         self._commands: list[bytes] = []
+        self._uses: set[bytes] = set()
+        self._is_sent = False
 
     def set(self, key: str | bytes, value: str | bytes, exptime: int, flags: int = 0) -> Transaction:
         return self._store(b"set", key, value, exptime, flags)
@@ -57,11 +64,8 @@ class Transaction:
     def commit(self) -> bool:
         """Returns True for STORED and False for NOT_STORED. After an exception, the transaction may take effect or not."""
         settings = vars(getattr(self._client, "_client", self._client))  # a RetryingClient wraps another client
-        if settings.get("key_prefix"):
-            raise ValueError("A transaction needs a client without key_prefix.")
-        # With these settings, a HashClient returns False for an error.
-        if "hasher" in settings and (settings["ignore_exc"] or (settings["retry_attempts"] and settings["retry_timeout"])):
-            raise ValueError("A transaction needs a HashClient with retry_timeout=0, and without ignore_exc.")
+        _require_suitable_client(settings)
+        self._is_sent = True
         stored = bool(self._client.append(_KEY, b"".join(self._commands), noreply=False))
         if not stored and "hasher" in settings:  # directly after a failure, a HashClient may return False without sending
             if settings["clients"][settings["hasher"].get_node(_KEY)].server in settings["_failed_clients"]:
@@ -75,12 +79,42 @@ class Transaction:
         return self
 
     def _command(self, verb: bytes, key: str | bytes, *numbers: int) -> Transaction:
-        if not re.fullmatch(rb"[^\x00-\x20\x7f]{1,250}", _to_bytes(key)):
+        if self._is_sent:
+            raise ValueError("This transaction has been sent. Create a new Transaction for more commands.")
+        key = _to_bytes(key)
+        if not re.fullmatch(rb"[^\x00-\x20\x7f]{1,250}", key):
             raise ValueError(f"A key needs 1 to 250 bytes, without spaces or control characters: {key!r}")
         if not all(isinstance(number, int) and number >= 0 for number in numbers):
             raise ValueError(f"Each number must be an integer, and not negative: {numbers!r}")
-        self._commands.append(b" ".join([verb, _to_bytes(key), *(b"%d" % number for number in numbers)]) + b"\r\n")
+        check, change = b"check " + key, b"change " + key
+        uses = {b"check": {check}, b"once": {check, change, b"once"}}.get(verb, {change})
+        if uses & self._uses:
+            raise ValueError(f"A transaction has at most one name, and one check and one change per key. Merge the commands: {key!r}")
+        self._uses |= uses
+        self._commands.append(b" ".join([verb, key, *(b"%d" % number for number in numbers)]) + b"\r\n")
         return self
+
+
+def _require_suitable_client(settings: dict[str, Any]) -> None:
+    if "dead_retry" in settings or "caches" in settings:
+        raise ValueError("python-memcached and FallbackClient hide errors. A transaction needs a Client of pymemcache.")
+    if settings.get("key_prefix"):
+        raise ValueError("A transaction needs a client without key_prefix.")
+    if "hasher" in settings:
+        # With these settings, a HashClient returns False for an error.
+        if settings["ignore_exc"] or (settings["retry_attempts"] and settings["retry_timeout"]):
+            raise ValueError("A transaction needs a HashClient with retry_timeout=0, and without ignore_exc.")
+        for client in settings["clients"].values():
+            _require_suitable_client(vars(client))
+    if "serde" in settings and _alters_bytes(settings["serde"]):
+        raise ValueError("This serde alters bytes. A transaction needs a client without it, and must not append to the serde's items.")
+
+
+def _alters_bytes(serde: Any) -> bool:
+    try:
+        return bool(serde.serialize(_KEY.encode(), _LONG_VALUE)[0] != _LONG_VALUE)
+    except (TypeError, ValueError):  # JSON has no bytes
+        return True
 
 
 def _to_bytes(text: str | bytes) -> bytes:

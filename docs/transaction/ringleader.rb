@@ -2,26 +2,42 @@
 
 # Ringleader's transactions for Dalli. Copy this file into your application. Apache License 2.0.
 require 'dalli'
+require 'set'
 
+# Transactions and fencing tokens.
 module Ringleader
-  # Collects commands, and sends them in one request. An invalid key or number raises an error, and adds no command.
+  # Returns the server's cas id for an id from get_cas. With the binary protocol, Dalli 3 and 4 swap its bytes.
+  # Only the server's ids rise, so use the result as a fencing token in another database.
+  def self.real_cas_id(client, cas_id)
+    return cas_id if Dalli::VERSION.to_i >= 5 || client.instance_variable_get(:@options)[:protocol].to_s == 'meta'
+
+    [cas_id].pack('Q').unpack1('Q>')
+  end
+
+  # Collects commands, and sends them in one request. A refused call raises an ArgumentError, and adds or sends nothing.
   #
-  # A command that stores a value also replaces the expiry and the flags of the item. An exptime of 0 means forever.
-  # Above 30 days, an exptime is a Unix time, except for once.
+  # Give whole keys: this class does not add the prefix of a framework such as Rails.
+  # Use once. By default, Dalli sends again after a lost answer. Without once, the transaction may then be applied
+  # twice, or commit may return false after a success.
+  #
+  # A command that stores a value also replaces the expiry and the flags of the item.
+  # An exptime is in seconds. 0 means forever, and 10^9 or more is a Unix time.
   # Values are strings, as with "raw: true". Give each cas id as get_cas has returned it.
   class Transaction
     def initialize(client)
       @client = client
       @options = client.instance_variable_get(:@options)
       @commands = ''.b
+      @uses = Set.new
+      @sent = false
     end
 
     def set(key, value, exptime, flags = 0) = store('set', key, value, exptime, flags)
     def add(key, value, exptime, flags = 0) = store('add', key, value, exptime, flags)
     def replace(key, value, exptime, flags = 0) = store('replace', key, value, exptime, flags)
     def cas(key, value, cas_id, exptime, flags = 0) = store('cas', key, value, exptime, flags, real_id(cas_id))
-    def append(key, value) = store('append', key, value, 0, 0)
-    def prepend(key, value) = store('prepend', key, value, 0, 0)
+    def append(key, value, uncompressed: false) = lengthen('append', key, value, uncompressed)
+    def prepend(key, value, uncompressed: false) = lengthen('prepend', key, value, uncompressed)
     def incr(key, amount) = command('incr', key, amount)
     def decr(key, amount) = command('decr', key, amount)
     def touch(key, exptime) = command('touch', key, exptime)
@@ -34,16 +50,21 @@ module Ringleader
       raise ArgumentError, 'A transaction needs a client without a namespace.' if @options[:namespace]
       raise ArgumentError, 'A transaction cannot be in a quiet block.' if Thread.current[:dalli_multi]
 
+      @sent = true
       @client.append('ringleader:transaction', @commands) ? true : false
     end
 
     private
 
-    # With the binary protocol, Dalli swaps the bytes of a cas id.
-    def real_id(cas_id)
-      return cas_id if Dalli::VERSION.to_i >= 5 || @options[:protocol].to_s == 'meta'
+    def real_id(cas_id) = Ringleader.real_cas_id(@client, cas_id)
 
-      [cas_id].pack('Q').unpack1('Q>')
+    def lengthen(verb, key, value, uncompressed)
+      if @options.fetch(:compress, true) && !uncompressed
+        raise ArgumentError, "This client compresses long values, and #{verb} would damage such an item. " \
+                             "If #{key.inspect} is never compressed, pass uncompressed: true."
+      end
+
+      store(verb, key, value, 0, 0)
     end
 
     def store(verb, key, value, exptime, flags, *cas_id)
@@ -53,15 +74,31 @@ module Ringleader
     end
 
     def command(verb, key, *numbers)
+      raise ArgumentError, 'This transaction has been sent. Create a new Transaction for more commands.' if @sent
+
+      validate(key, numbers)
+      use(verb, key.b)
+      @commands << [verb, key.b, *numbers].join(' ') << "\r\n"
+      self
+    end
+
+    def validate(key, numbers)
       unless key.b.match?(/\A[^\x00-\x20\x7f]{1,250}\z/n)
         raise ArgumentError, "A key needs 1 to 250 bytes, without spaces or control characters: #{key.inspect}"
       end
-      unless numbers.all? { |number| number.is_a?(Integer) && number >= 0 }
-        raise ArgumentError, "Each number must be an integer, and not negative: #{numbers}"
+      return if numbers.all? { |number| number.is_a?(Integer) && number >= 0 }
+
+      raise ArgumentError, "Each number must be an integer, and not negative: #{numbers}"
+    end
+
+    def use(verb, key)
+      uses = { 'check' => [[:check, key]], 'once' => [[:check, key], [:change, key], :once] }[verb] || [[:change, key]]
+      if uses.any? { |use| @uses.include?(use) }
+        raise ArgumentError, 'A transaction has at most one name, and one check and one change per key. ' \
+                             "Merge the commands: #{key.inspect}"
       end
 
-      @commands << [verb, key.b, *numbers].join(' ') << "\r\n"
-      self
+      @uses.merge(uses)
     end
   end
 end

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import net.spy.memcached.ConnectionFactoryBuilder;
 import net.spy.memcached.ConnectionFactoryBuilder.Protocol;
 import net.spy.memcached.MemcachedClient;
+import net.spy.memcached.transcoders.SerializingTranscoder;
 
 /** Commits a transaction for each line of the input. TransactionFilesIT explains the lines. */
 public final class Driver {
@@ -21,8 +22,12 @@ public final class Driver {
         PrintStream answers = System.out;
         System.setOut(System.err); // the library logs there
         int port = Integer.parseInt(arguments[0]);
-        Map<String, MemcachedClient> clients =
-                Map.of("text", connect(Protocol.TEXT, port), "binary", connect(Protocol.BINARY, port));
+        SerializingTranscoder neverCompresses = new SerializingTranscoder();
+        neverCompresses.setCompressionThreshold(Integer.MAX_VALUE);
+        Map<String, MemcachedClient> clients = Map.of(
+                "text", connect(Protocol.TEXT, new SerializingTranscoder(), port),
+                "binary", connect(Protocol.BINARY, new SerializingTranscoder(), port),
+                "uncompressed", connect(Protocol.TEXT, neverCompresses, port));
         for (Scanner lines = new Scanner(System.in, UTF_8); lines.hasNextLine(); ) {
             String[] commands = lines.nextLine().split(";");
             MemcachedClient client = clients.get(commands[0]);
@@ -32,7 +37,9 @@ public final class Driver {
                     call(client, transaction, commands[i].split(" "));
                 }
                 answers.println(transaction.commit());
-            } catch (InvocationTargetException | IllegalArgumentException e) {
+            } catch (InvocationTargetException e) {
+                answers.println("refused " + e.getCause().getMessage());
+            } catch (IllegalArgumentException e) {
                 answers.println("refused");
             } catch (ExecutionException e) {
                 answers.println("failed " + e.getMessage());
@@ -40,10 +47,12 @@ public final class Driver {
         }
     }
 
-    private static MemcachedClient connect(Protocol protocol, int port) throws IOException {
+    private static MemcachedClient connect(Protocol protocol, SerializingTranscoder transcoder, int port)
+            throws IOException {
         return new MemcachedClient(
                 new ConnectionFactoryBuilder()
                         .setProtocol(protocol)
+                        .setTranscoder(transcoder)
                         .setOpTimeout(30_000)
                         .setDaemon(true)
                         .build(),
@@ -51,8 +60,13 @@ public final class Driver {
     }
 
     private static void call(MemcachedClient client, Transaction transaction, String[] words) throws Exception {
+        if (words[0].equals("plainSet")) {
+            client.set(text(words[1].split(":")[1]), 0, text(words[2].split(":")[1]))
+                    .get();
+            return;
+        }
         Method method = Arrays.stream(Transaction.class.getMethods())
-                .filter(each -> each.getName().equals(words[0]))
+                .filter(each -> each.getName().equals(words[0]) && each.getParameterCount() == words.length - 1)
                 .findFirst()
                 .orElseThrow();
         Object[] values = new Object[words.length - 1];
@@ -60,6 +74,7 @@ public final class Driver {
             String[] word = words[i + 1].split(":", 2);
             values[i] = switch (word[0]) {
                 case "number" -> Long.parseLong(word[1]);
+                case "uncompressed" -> true;
                 case "id" -> client.gets(text(word[1])).getCas();
                 default ->
                     method.getParameterTypes()[i] == byte[].class

@@ -1,19 +1,43 @@
 """Commits a transaction for each line of the input. TransactionFilesIT explains the lines."""
+import json
 import sys
+import zlib
 
-from pymemcache.client.base import Client
+from pymemcache.client.base import Client, PooledClient
 from pymemcache.client.hash import HashClient
 from pymemcache.client.retrying import RetryingClient
+from pymemcache.fallback import FallbackClient
+from pymemcache.serde import pickle_serde
 from ringleader import Transaction
 
 SERVER = "127.0.0.1", int(sys.argv[1])
+
+
+def compress(key, value):
+    """Works like the CompressedSerde of pymemcache 4, which Debian 12 does not have."""
+    return (zlib.compress(value), 8) if len(value) > 400 else (value, 0)
+
+
+def python_memcached():
+    import memcache
+    return memcache.Client([f"127.0.0.1:{SERVER[1]}"], socket_timeout=0.1)
+
+
 CLIENTS = {
-    "text": Client(SERVER),
-    "hash": HashClient([SERVER], retry_timeout=0),
-    "retrying": RetryingClient(Client(SERVER)),
-    "prefix": Client(SERVER, key_prefix=b"app:"),
-    "ignore_exc": HashClient([SERVER], retry_timeout=0, ignore_exc=True),
-    "retry_timeout": HashClient([SERVER]),
+    "text": lambda: Client(SERVER),
+    "hash": lambda: HashClient([SERVER], retry_timeout=0),
+    "retrying": lambda: RetryingClient(Client(SERVER)),
+    "pickle": lambda: HashClient([SERVER], retry_timeout=0, serde=pickle_serde),  # as in Django
+    "impatient": lambda: Client(SERVER, timeout=0.1),
+    "prefix": lambda: Client(SERVER, key_prefix=b"app:"),
+    "ignore_exc": lambda: HashClient([SERVER], retry_timeout=0, ignore_exc=True),
+    "retry_timeout": lambda: HashClient([SERVER]),
+    "fallback": lambda: FallbackClient([Client(SERVER)]),
+    "python-memcached": python_memcached,
+    "json": lambda: Client(SERVER, serializer=lambda key, value: (json.dumps(value), 2)),
+    "compressing": lambda: Client(SERVER, serializer=compress),
+    "compressing-hash": lambda: HashClient([SERVER], retry_timeout=0, serializer=compress),
+    "compressing-pool": lambda: RetryingClient(PooledClient(SERVER, serializer=compress)),
 }
 
 
@@ -30,9 +54,14 @@ def argument(client, word):
 for line in sys.stdin:
     name, *commands = line.strip().split(";")
     try:
-        transaction = Transaction(CLIENTS[name])
+        client = CLIENTS[name]()
+        transaction = Transaction(client)
         for verb, *words in map(str.split, commands):
-            getattr(transaction, verb)(*(argument(CLIENTS[name], word) for word in words))
+            arguments = [argument(client, word) for word in words]
+            if verb == "plainSet":
+                client.set(*arguments, noreply=False)
+            else:
+                getattr(transaction, verb)(*arguments)
         print(str(transaction.commit()).lower(), flush=True)
     except Exception as error:
         print("refused" if isinstance(error, ValueError) else "failed", repr(error), flush=True)

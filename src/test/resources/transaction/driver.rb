@@ -13,13 +13,23 @@ def argument(client, word)
   kind == 'bytes' ? data : data.force_encoding('UTF-8')
 end
 
+def call(client, transaction, verb, *words)
+  options = words.delete('uncompressed:') ? { uncompressed: true } : {}
+  arguments = words.map { argument(client, _1) }
+  return client.set(*arguments, 0, raw: true) if verb == 'plainSet'
+
+  transaction.public_send(verb, *arguments, **options)
+end
+
+OPTIONS = { 'prefix' => { namespace: 'app' }, 'uncompressed' => { compress: false } }.freeze
+
 $stdout.sync = true
 Dalli.logger.level = Logger::FATAL
 $stdin.each_line(chomp: true) do |line|
   name, *commands = line.split(';')
-  client = Dalli::Client.new("127.0.0.1:#{ARGV[0]}", socket_timeout: 30, namespace: ('app' if name == 'prefix'))
+  client = Dalli::Client.new("127.0.0.1:#{ARGV[0]}", socket_timeout: 30, **OPTIONS.fetch(name, {}))
   transaction = Ringleader::Transaction.new(client)
-  commands.map(&:split).each { |verb, *words| transaction.public_send(verb, *words.map { argument(client, _1) }) }
+  commands.each { |command| call(client, transaction, *command.split) }
   puts(name == 'quiet' ? client.multi { transaction.commit } : transaction.commit)
 rescue ArgumentError, Dalli::DalliError => e
   puts "#{e.is_a?(ArgumentError) ? 'refused' : 'failed'} #{e.message.dump}"

@@ -51,6 +51,11 @@ enum TransactionFiles {
         return command;
     }
 
+    /** Skips the test if the Python that has pymemcache lacks this module. */
+    static void assumePythonHas(String module) throws IOException {
+        assumeTrue(succeeds(python(), "-c", "import " + module), "Python's module " + module + " is not installed");
+    }
+
     private static String python() throws IOException {
         // Debian installs the library only for its own Python, which may not be the first on the PATH.
         String python = succeeds("python3", "-c", "import pymemcache") ? "python3" : "/usr/bin/python3";

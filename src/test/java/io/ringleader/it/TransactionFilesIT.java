@@ -21,11 +21,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The files in docs/transaction are safe with any input.
@@ -33,7 +35,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>For each language, a driver in src/test/resources/transaction reads lines such as
  * {@code binary;incr text:61 number:1;delete text:62}. A line has the settings of the client, and the methods to call
  * with their arguments. Texts and bytes are in hexadecimal, and {@code id:61} is the cas id that the library reads for
- * this key. The driver commits, and answers "true", "false", "refused" if the file has rejected its input, or "failed".
+ * this key. {@code uncompressed:} is the caller's word that the item is not compressed, and the method {@code plainSet}
+ * is the library's own set. The driver commits through a proxy, and answers "true", "false", "refused" if the file has
+ * rejected its input, or "failed".
  */
 @Timeout(60)
 class TransactionFilesIT {
@@ -43,6 +47,7 @@ class TransactionFilesIT {
     private static final Map<TransactionFiles, Process> DRIVERS = new EnumMap<>(TransactionFiles.class);
 
     private static ProcessNode node;
+    private static ProcessProxy proxy;
     private static SocketClient plain;
 
     private record CasId(String key) {}
@@ -54,6 +59,11 @@ class TransactionFilesIT {
             driver.outputWriter(UTF_8).flush();
             return driver.inputReader(UTF_8).readLine();
         }
+
+        /** Returns what follows the arguments of append and prepend. Python's file accepts no client that compresses. */
+        String uncompressed() {
+            return language == PYTHON ? "" : " uncompressed:";
+        }
     }
 
     static Stream<Client> clients() {
@@ -61,6 +71,7 @@ class TransactionFilesIT {
                 new Client(PYTHON, "text"),
                 new Client(PYTHON, "hash"),
                 new Client(PYTHON, "retrying"),
+                new Client(PYTHON, "pickle"),
                 new Client(PHP, "text"),
                 new Client(PHP, "binary"),
                 new Client(RUBY, "default"),
@@ -70,7 +81,11 @@ class TransactionFilesIT {
 
     @BeforeAll
     static void start() throws IOException {
-        node = ProcessCluster.startedAlone(PROCESSES).node(1);
+        ProcessCluster cluster = ProcessCluster.alone(PROCESSES, Map.of("cluster.allow_proxies", true));
+        node = cluster.node(1).onLargeMachine();
+        proxy = new ProcessProxy(PROCESSES, cluster.clientAddresses());
+        cluster.start();
+        proxy.awaitReady();
         plain = node.connect();
     }
 
@@ -91,7 +106,7 @@ class TransactionFilesIT {
             String name = language == JAVA ? "Driver.java" : "driver." + language.extension;
             List<String> command =
                     language.command(Path.of("src/test/resources/transaction", name), PROCESSES.directory());
-            command.add(Integer.toString(node.clientPort));
+            command.add(Integer.toString(proxy.port));
             Path log = Processes.JAR.resolveSibling("transaction-driver-" + language.extension + ".log");
             DRIVERS.put(
                     language,
@@ -143,8 +158,8 @@ class TransactionFilesIT {
                     call("add", key, "v", 0, 0),
                     call("replace", key, "v", 0, 0),
                     call("cas", key, "v", 1, 0, 0),
-                    call("append", key, "v"),
-                    call("prepend", key, "v"),
+                    call("append", key, "v") + client.uncompressed(),
+                    call("prepend", key, "v") + client.uncompressed(),
                     call("incr", key, 1),
                     call("decr", key, 1),
                     call("touch", key, 1),
@@ -234,8 +249,9 @@ class TransactionFilesIT {
     @ParameterizedTest
     @MethodSource("clients")
     void anErrorOfTheNodeIsAnException(Client client) throws IOException {
-        assertThat(client.commit(call("delete", "twice"), call("delete", "twice")))
-                .startsWith("failed");
+        plain.set("text", "no number");
+
+        assertThat(client.commit(call("incr", "text", 1))).startsWith("failed");
         assertThat(client.commit(call("set", "large", new byte[1_100_000], 0, 0)))
                 .startsWith("failed");
     }
@@ -261,7 +277,10 @@ class TransactionFilesIT {
             plain.set(key, "-");
         }
 
-        assertThat(client.commit(call("append", "a", "ë"), call("prepend", "b", "\r\n"), call("touch", "c", 1_000)))
+        assertThat(client.commit(
+                        call("append", "a", "ë") + client.uncompressed(),
+                        call("prepend", "b", "\r\n") + client.uncompressed(),
+                        call("touch", "c", 1_000)))
                 .isEqualTo("true");
 
         assertThat(plain.getAll("a", "b")).isEqualTo(Map.of("a", raw("-ë"), "b", "\r\n-"));
@@ -269,8 +288,128 @@ class TransactionFilesIT {
     }
 
     @ParameterizedTest
+    @MethodSource("clients")
+    void aCommandAfterCommitIsRefused(Client client) throws IOException {
+        plain.set("a", "0");
+        plain.set("b", "0");
+
+        assertThat(client.commit(call("incr", "a", 10), "commit", call("incr", "b", 10)))
+                .startsWith("refused")
+                .contains("Create a new Transaction");
+        assertThat(plain.getAll("a", "b")).isEqualTo(Map.of("a", "10", "b", "0"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void commitCanBeRepeated(Client client) throws IOException {
+        plain.set("a", "0");
+
+        assertThat(client.commit(call("once", "name", 60), call("incr", "a", 10), "commit"))
+                .isEqualTo("true");
+        assertThat(plain.get("a")).contains("10");
+    }
+
+    /** The node would refuse these pairs, too. But then spymemcached closes the connection that its threads share. */
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aSecondChangeCheckOrNameIsRefused(Client client) throws IOException {
+        for (List<String> pair : List.of(
+                List.of(call("decr", "ë", 1), call("decr", "ë", 1)),
+                List.of(call("set", "a", "v", 0, 0), call("delete", "a")),
+                List.of(call("check", "a", 0), call("check", "a", 0)),
+                List.of(call("once", "a", 60), call("once", "b", 60)),
+                List.of(call("once", "a", 60), call("delete", "a")),
+                List.of(call("check", "a", 0), call("once", "a", 60)))) {
+            assertThat(client.commit(pair.get(0), pair.get(1)))
+                    .as("%s", pair)
+                    .startsWith("refused")
+                    .contains("Merge the commands");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aKeyMayHaveOneCheckAndOneChangeInAnyOrder(Client client) throws IOException {
+        assertThat(client.commit(
+                        call("check", "a", 0),
+                        call("set", "a", "1", 0, 0),
+                        call("set", "once", "2", 0, 0),
+                        call("check", "once", 0),
+                        call("once", "name", 60)))
+                .isEqualTo("true");
+        assertThat(plain.getAll("a", "once")).isEqualTo(Map.of("a", "1", "once", "2"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PYTHON, compressing, must not append",
+        "PHP, text, pass uncompressed: true",
+        "PHP, binary, pass uncompressed: true",
+        "RUBY, default, pass uncompressed: true",
+        "JAVA, text, pass true",
+        "JAVA, binary, pass true"
+    })
+    void aValueThatTheLibraryHasCompressedStaysWhole(TransactionFiles language, String settings, String remedy)
+            throws IOException {
+        Client client = new Client(language, settings);
+        client.commit(call("plainSet", "log", "z".repeat(100_000).getBytes(UTF_8)), call("delete", "other"));
+        String compressed = plain.get("log").orElseThrow();
+        assertThat(compressed).hasSizeLessThan(10_000);
+
+        for (String verb : List.of("append", "prepend")) {
+            assertThat(client.commit(call(verb, "log", "more")))
+                    .startsWith("refused")
+                    .contains(remedy);
+        }
+        assertThat(plain.get("log")).contains(compressed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PYTHON, pickle", "PHP, uncompressed", "RUBY, uncompressed", "JAVA, uncompressed"})
+    void aClientThatDoesNotCompressCanAppendToALongValue(TransactionFiles language, String settings)
+            throws IOException {
+        Client client = new Client(language, settings);
+        String log = "z".repeat(100_000);
+
+        assertThat(client.commit(call("plainSet", "log", log.getBytes(UTF_8)), call("append", "log", "more")))
+                .isEqualTo("true");
+        assertThat(plain.get("log")).contains(log + "more");
+    }
+
+    /** After a timeout, python-memcached returns the same as for NOT_STORED. */
+    @Test
+    void aTimeoutInPythonNeverGivesFalse() throws IOException {
+        TransactionFiles.assumePythonHas("memcache");
+        plain.set("unsent", "100");
+
+        node.pause();
+        try {
+            assertThat(new Client(PYTHON, "python-memcached").commit(call("decr", "unsent", 60)))
+                    .startsWith("refused")
+                    .contains("needs a Client of pymemcache");
+            assertThat(new Client(PYTHON, "impatient").commit(call("delete", "late")))
+                    .startsWith("failed")
+                    .contains("timed out");
+        } finally {
+            node.resume();
+        }
+        assertThat(plain.get("unsent")).contains("100");
+    }
+
+    /** The transaction is so short that a serde would not compress it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"json", "compressing", "compressing-hash", "compressing-pool"})
+    void aSerdeThatAltersBytesIsRefused(String settings) throws IOException {
+        assertThat(new Client(PYTHON, settings).commit(call("set", "a", "v", 0, 0)))
+                .startsWith("refused")
+                .contains("This serde alters bytes");
+        assertThat(plain.get("a")).isEmpty();
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "PYTHON, prefix",
+        "PYTHON, fallback",
         "PYTHON, ignore_exc",
         "PYTHON, retry_timeout",
         "PHP, prefix",
