@@ -2,12 +2,14 @@
 import os
 import sys
 from importlib.util import find_spec
+from runpy import run_path
 from urllib.parse import unquote
 
 import django
 import django_settings
 from django.conf import settings
-from django_recipe import lock, may_log_in
+from django_recipe import key, lock, may_log_in
+from ringleader import Transaction
 
 HAS_CACHALOT = find_spec("cachalot")
 HAS_LIMITERS = find_spec("allauth") and find_spec("rest_framework")
@@ -37,6 +39,7 @@ class Article(models.Model):
 
 sessions: dict[str, str] = {}
 texts: dict[int, str] = {}
+recipe = run_path("django_transaction.py", {"caches": caches, "Transaction": Transaction})
 
 
 def page(number: int, size: int) -> str:
@@ -88,12 +91,21 @@ def try_lock(name: str) -> str:
     return "passed" if lock(unquote(name)) else "denied"
 
 
+def transact(name: str) -> str:
+    cache, whole_key = caches["kept"], recipe["whole_key"]
+    a, b = key("a", unquote(name)), key("b", unquote(name))
+    cache.set_many({a: 100, b: 100})
+    Transaction(cache._cache).decr(whole_key(a), 60).incr(whole_key(b), 60).commit()
+    has_moved = cache.get_many([a, b]) == {a: 40, b: 160}
+    return "changed" if has_moved and recipe["delete_both"](a, b) and not cache.get_many([a, b]) else "missed"
+
+
 def clear() -> str:
     caches["default"].clear()
     return "cleared"
 
 
-COMMANDS = {"keep": keep, "check": check, "clear": clear, "attempt": attempt, "lock": try_lock}
+COMMANDS = {"keep": keep, "check": check, "clear": clear, "attempt": attempt, "lock": try_lock, "transact": transact}
 with connection.schema_editor() as editor:
     editor.create_model(Article)
 for line in sys.stdin:

@@ -20,6 +20,8 @@ eval((new Illuminate\Cache\MemcachedStore(null, 'a'))->getPrefix() === 'a' ? $re
 (new Illuminate\Cache\CacheServiceProvider($app))->register();
 $limiter = $app->make(Illuminate\Cache\RateLimiter::class);
 $ids = [];
+require 'Transaction.php';
+eval(file_get_contents('laravel_transaction.php'));
 
 function page($cache, $number, $size)
 {
@@ -46,6 +48,19 @@ function log_in($app, $name)
     return $session->getId();
 }
 
+$transact = function ($name) use ($key, $wholeKey, $deleteBoth) {
+    $cache = Cache::store('kept');
+    [$a, $b] = [$key("a:$name"), $key("b:$name")];
+    $cache->putMany([$a => 100, $b => 100], 3600);
+    try {
+        (new Ringleader\Transaction($cache->getMemcached()))->decr($wholeKey($a), 60)->incr($wholeKey($b), 60)->commit();
+    } catch (InvalidArgumentException) {
+        return 'refused';
+    }
+    $hasMoved = $cache->get($a) === 40 && $cache->get($b) === 160;
+    return $hasMoved && $deleteBoth($a, $b) && !$cache->has($a) && !$cache->has($b) ? 'changed' : 'missed';
+};
+
 while (($line = fgets(STDIN)) !== false) {
     [$command, $name, $size] = explode(' ', trim($line) . ' 0 0');
     $answer = match ($command) {
@@ -53,6 +68,7 @@ while (($line = fgets(STDIN)) !== false) {
         'clear' => $app['cache']->store()->flush() ? 'cleared' : 'error not cleared',
         'attempt' => $mayLogIn(urldecode($name)) ? 'passed' : 'denied',
         'lock' => $lock(urldecode($name))->get() ? 'passed' : 'denied',
+        'transact' => $transact(urldecode($name)),
         'keep' => ($ids[$name] = log_in($app, $name)) && $lock($name)->get() && $limiter->hit("login-$name", 3600) === 1
             && Cache::lock("usual-$name", 3600)->get() ? 'kept' : 'error not kept',
         'check' => session_of($app, $ids[$name])->get('user') === $name && !$lock($name)->get() && $limiter->attempts("login-$name") == 1

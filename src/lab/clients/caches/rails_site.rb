@@ -4,6 +4,8 @@ require 'action_controller'
 require 'dalli'
 require 'rack/mock'
 require_relative 'rails_settings'
+require_relative 'rails_transaction'
+require_relative 'ringleader'
 
 $stdout.sync = true
 Dalli.logger = Logger.new($stderr)
@@ -52,6 +54,14 @@ end
 
 def try_lock(name)
   lock(Rack::Utils.unescape(name)) ? 'passed' : 'denied'
+end
+
+def transact(name)
+  a, b = keys = %w[a b].map { "rate-limit:#{_1}:#{Rack::Utils.unescape(name)}" } # a prefix that is never evicted
+  keys.each { CACHE.write(_1, 100, raw: true) }
+  CACHE.instance_variable_get(:@data).with { Ringleader::Transaction.new(_1).decr(whole_key(a), 60).incr(whole_key(b), 60).commit }
+  has_moved = keys.map { CACHE.read(_1, raw: true).to_i } == [40, 160]
+  has_moved && delete_both(a, b) && keys.none? { CACHE.read(_1, raw: true) } ? 'changed' : 'missed'
 end
 
 def keep(name)

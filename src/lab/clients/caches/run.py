@@ -6,10 +6,11 @@ is killed with SIGKILL and started again. The exit code is 1 if a site gets an e
 missing in the backup, if a page survives the clearing, or if the cache does not work at the end.
 
 Then each rate limit must hold for concurrent attempts, and in a memory that is full of kept items. Locks and limits must work
-for any name of a user.
+for any name of a user. With the manual's whole keys, a transaction must change the items that the framework has stored.
 
-A site reads lines "page NUMBER BYTES", "clear", "keep NAME", "check NAME", "attempt NAME" and "lock NAME". The last two names are
-encoded as in a URL. The site answers "hit", "miss", "cleared", "kept", "lost", "passed", "denied" or "error ...".
+A site reads lines "page NUMBER BYTES", "clear", "keep NAME", "check NAME", "attempt NAME", "lock NAME" and "transact NAME". The last
+three names are encoded as in a URL. The site answers "hit", "miss", "cleared", "kept", "lost", "passed", "denied", "changed",
+"missed", "refused" or "error ...".
 """
 import collections
 import contextlib
@@ -118,6 +119,12 @@ class Visits:
         keys = [f"{start}{self.prefix}valid" for start in SHARED_KEYS.get(self.site.name, [])]
         return self.serves("valid") and all(ask("127.0.0.1", f"mg {key}\r\n".encode()) == b"HD\r\n" for key in keys)
 
+    def transacts(self, name: str) -> bool:
+        """Returns whether transactions change the framework's items for this name."""
+        answer = self.ask(f"transact {quote(self.prefix + name)}")
+        # php-memcached 3.3 accepts a key with a zero byte, so Laravel's recipe does not hash it, and the builder refuses it.
+        return answer == "changed" or (answer == "refused" and "\0" in name)
+
     def hits(self) -> int:
         return sum(self.ask(self.page(PAGE_SIZES[0])) == "hit" for _ in range(RECENT_PAGES))
 
@@ -179,6 +186,17 @@ def show_names(all_visits: list[Visits]) -> bool:
     return is_well
 
 
+def show_transactions(all_visits: list[Visits]) -> bool:
+    """Prints the table of the whole keys, and returns whether transactions find all items."""
+    print("\n| site | names whose items a transaction misses |\n| --- | --- |")
+    is_well = True
+    for visits in all_visits:
+        missed = [name[:10] for name in ["valid", *ODD_NAMES] if not visits.transacts(name)]
+        print(f"| {visits.title} | {missed or 'none'} |")
+        is_well &= not missed
+    return is_well
+
+
 def fill_with_kept_items() -> None:
     keys = itertools.count()
     for size in (200_000, 10_000, 500, 1):
@@ -212,11 +230,11 @@ def try_together(sites: list[Client]) -> bool:
             running.callback(visits.process.stop)
             if visits.ask("clear") != "cleared":
                 sys.exit(f"{visits.title} does not work; see {visits.log.name}.")
-        return all([show(cluster, all_visits), show_names(all_visits), show_limits(all_visits)])
+        return all([show(cluster, all_visits), show_names(all_visits), show_transactions(all_visits), show_limits(all_visits)])
 
 
 def main() -> None:
-    copy([*HERE.iterdir(), SOURCE / "rails_settings.rb"], SCRIPTS, PORT)
+    copy([*HERE.iterdir(), SOURCE / "rails_settings.rb", *(ROOT / "docs/transaction").iterdir()], SCRIPTS, PORT)
     for file, text in recipes().items():
         (SCRIPTS / file).write_text(with_own_addresses(text, PORT))
     share_with_sid(SCRIPTS)
