@@ -9,6 +9,7 @@ import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -43,8 +44,12 @@ class TransactionExamplesIT {
 
     /** Returns the first block of code in this language that uses a transaction. */
     private static String example(String file, TransactionFiles language) throws IOException {
+        return example(file, language, "Transaction");
+    }
+
+    private static String example(String file, TransactionFiles language, String word) throws IOException {
         String name = language.name().toLowerCase(Locale.ROOT);
-        Matcher example = Pattern.compile("```" + name + "\n([^`]*Transaction[^`]*)```")
+        Matcher example = Pattern.compile("```" + name + "\n([^`]*" + word + "[^`]*)```")
                 .matcher(Files.readString(Path.of("docs", file)));
         assertThat(example.find()).as("an example in %s", name).isTrue();
         return example.group(1);
@@ -141,6 +146,27 @@ class TransactionExamplesIT {
         String calls = "time.sleep = lambda seconds: None\nclient.add = None\nacquire('lock:held', 60)";
 
         assertThat(run(PYTHON, functions("locks.md") + calls).with(1)).contains("TimeoutError: lock:held");
+    }
+
+    @Test
+    void theFencingTokenInRubyIsTheCasIdOfTheNode() throws IOException {
+        String calls = """
+                lock(client, 'lock:ruby', 60, 'first') or raise
+                first = fencing_token(client, 'lock:ruby', 'first')
+                client.delete('lock:ruby')
+                lock(client, 'lock:ruby', 60, 'second') or raise
+                raise if fencing_token(client, 'lock:ruby', 'first')
+                puts first, fencing_token(client, 'lock:ruby', 'second')
+                """;
+
+        List<Long> tokens = runWithSafeForms(example("locks.md", RUBY, "fencing_token") + calls)
+                .with(0)
+                .lines()
+                .map(Long::valueOf)
+                .toList();
+
+        assertThat(tokens.get(0)).isLessThan(tokens.get(1));
+        assertThat(plain.command("mg lock:ruby c")).isEqualTo("HD c" + tokens.get(1));
     }
 
     @Test
