@@ -183,7 +183,7 @@ public final class Request implements Encodable {
 
     /**
      * Whether this would store an item under the key for transactions. The gateway refuses such a request, because its client
-     * would mistake {@code STORED} for a commit. Only {@code ms} with {@code ME} is allowed, so that {@code restore} can bring back
+     * would mistake {@code STORED} for a commit. Of all plain commands, only {@code ms} with {@code ME} is allowed, so that {@code restore} can bring back
      * an item of an earlier release.
      */
     public boolean storesAtTransactionKey() {

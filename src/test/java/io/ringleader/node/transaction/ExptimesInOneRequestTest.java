@@ -61,6 +61,14 @@ class ExptimesInOneRequestTest {
     }
 
     @ParameterizedTest
+    @ValueSource(longs = {1L << 31, 100 * 365 * DAY_SECONDS, 1L << 32})
+    void anExptimeBeyond32BitsChangesNothing(long exptime) {
+        assertThat(client.ask(Bank.transaction("decr " + balance + " 100", "add " + key + " 0 " + exptime + " 1\r\nx")))
+                .startsWith("CLIENT_ERROR transaction line 2: the exptime must be at most 2147483647");
+        assertThat(client.value(balance)).isEqualTo("900");
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {"set K 0 T 1\r\nx", "add K 0 T 1\r\nx", "replace K 0 T 1\r\nx", "cas K 0 T 1 C\r\nx", "touch K T"
             })

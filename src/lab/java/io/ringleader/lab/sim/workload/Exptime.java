@@ -29,7 +29,9 @@ record Exptime(long number, long datesFrom) {
         OVER_30_DAYS,
         PAST_DATE,
         NEAR_DATE,
-        FAR_DATE;
+        FAR_DATE,
+        /** Only for a transaction in one request, which may refuse such a number, but must not cut it. */
+        BEYOND_32_BITS;
 
         /** @param nowSeconds the Unix time by the clock of the client */
         long draw(Random random, long nowSeconds) {
@@ -41,6 +43,7 @@ record Exptime(long number, long datesFrom) {
                 case PAST_DATE -> pick(random, LATE_DATES_FROM, nowSeconds - DAY_SECONDS, nowSeconds - 10, nowSeconds);
                 case NEAR_DATE -> nowSeconds + pick(random, 2L, 5L, 100L, DAY_SECONDS, 30 * DAY_SECONDS);
                 case FAR_DATE -> nowSeconds + pick(random, 31L, 90L, 3_650L) * DAY_SECONDS;
+                case BEYOND_32_BITS -> pick(random, 1L << 31, 36_500 * DAY_SECONDS, (1L << 32) + 60);
             };
         }
     }

@@ -158,13 +158,14 @@ final class Lifetimes extends PausingClients<SimCluster> {
             return reads && millis > 0 ? millis + age.setbackMillis() : millis;
         }
 
-        /** A request may miss the item that was just stored only if this item has expired. Only an expired name is a mistake. */
+        /** A request may miss the item that was just stored only if this item has expired. Only an expired name or a huge number is a mistake. */
         private void requireReason(Life life) {
             boolean mayBeOver = write.verb().keepsExpiry() && age.most() >= life.shortestMillis;
             boolean isRefused = answers.contains("NOT_STORED")
                     && (!write.verb().needsItem() || answers.get(0).equals("STORED"));
             boolean isNameOver = write.verb() == Verb.ONCE && life.shortestMillis <= 0;
-            boolean isMistaken = !isNameOver && answers.stream().anyMatch(answer -> answer.startsWith("CLIENT_ERROR"));
+            boolean mayBeMistaken = isNameOver || exptime.number() > Integer.MAX_VALUE;
+            boolean isMistaken = !mayBeMistaken && answers.stream().anyMatch(answer -> answer.startsWith("CLIENT_ERROR"));
             if (write.frame() == Frame.ONE_REQUEST && (isMistaken || (isRefused && !mayBeOver))) {
                 throw cluster.failure("A transaction is refused without a reason: " + life + " has got " + answers);
             }

@@ -53,11 +53,17 @@ record TimedWrite(Frame frame, Verb verb, Exptime.Kind kind) {
                 }
             }
         }
+        all.removeIf(write -> write.kind == Exptime.Kind.BEYOND_32_BITS && !write.hasRuleOfRequests());
         return all;
     }
 
+    /** Returns whether the exptime stands in a transaction in one request. Otherwise the rule of memcached applies. */
+    private boolean hasRuleOfRequests() {
+        return frame == Frame.ONE_REQUEST && !verb.keepsExpiry();
+    }
+
     Exptime drawExptime(Random random, long nowSeconds) {
-        long datesFrom = frame == Frame.ONE_REQUEST && !verb.keepsExpiry() ? Exptime.LATE_DATES_FROM : Exptime.MEMCACHED_DATES_FROM;
+        long datesFrom = hasRuleOfRequests() ? Exptime.LATE_DATES_FROM : Exptime.MEMCACHED_DATES_FROM;
         return new Exptime(kind.draw(random, nowSeconds), datesFrom);
     }
 
