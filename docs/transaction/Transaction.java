@@ -17,7 +17,8 @@ import net.spy.memcached.transcoders.SerializingTranscoder;
  * Collects commands, and sends them in one request. A refused call throws, and adds no command.
  *
  * <p>Give whole keys: this class does not add the prefix of a framework.
- * Use once. Without it, a client that sends again may apply the transaction twice, or report false after a success.
+ * Give each transaction a name with once.
+ * Without a name, a client that sends again may apply the transaction twice, or report false after a success.
  *
  * <p>A command that stores a value also replaces the expiry and the flags of the item.
  * An exptime is in seconds. 0 means forever, and 10^9 or more is a Unix time.
@@ -135,7 +136,7 @@ public final class Transaction {
         StringBuilder text = new StringBuilder(verb).append(' ').append(key);
         for (long number : numbers) {
             if (number < 0) {
-                throw new IllegalArgumentException("A number must not be negative.");
+                throw new IllegalArgumentException("A number must not be negative. An exptime of 0 means forever.");
             }
             text.append(' ').append(number);
         }
@@ -144,7 +145,7 @@ public final class Transaction {
                 : List.of((verb.equals("check") ? "check " : "change ") + key);
         if (newUses.stream().anyMatch(uses::contains)) {
             throw new IllegalArgumentException(
-                    "A transaction has at most one name, and one check and one change per key. Merge the commands: "
+                    "A transaction has at most one name, and one check and one change per key. Merge or drop commands: "
                             + key);
         }
         uses.addAll(newUses);

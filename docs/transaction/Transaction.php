@@ -13,7 +13,8 @@ use RuntimeException;
  * Collects commands, and sends them in one request. A refused call throws a LogicException, and adds or sends nothing.
  *
  * Give whole keys: this class does not add the prefix of a framework such as Laravel or Symfony.
- * Use once. Without it, a client that sends again may apply the transaction twice, or report false after a success.
+ * Give each transaction a name with once.
+ * Without a name, a client that sends again may apply the transaction twice, or report false after a success.
  *
  * A command that stores a value also replaces the expiry and the flags of the item.
  * An exptime is in seconds. 0 means forever, and 10^9 or more is a Unix time.
@@ -143,7 +144,7 @@ final class Transaction
             throw new InvalidArgumentException('A key needs 1 to 250 bytes, without spaces or control characters.');
         }
         if (min([0, ...$numbers]) < 0) {
-            throw new InvalidArgumentException('A number must not be negative.');
+            throw new InvalidArgumentException('A number must not be negative. An exptime of 0 means forever.');
         }
         $uses = match ($verb) {
             'check' => ["check $key" => true],
@@ -152,7 +153,7 @@ final class Transaction
         };
         if (array_intersect_key($uses, $this->uses)) {
             throw new InvalidArgumentException(
-                "A transaction has at most one name, and one check and one change per key. Merge the commands: $key"
+                "A transaction has at most one name, and one check and one change per key. Merge or drop commands: $key"
             );
         }
         $this->uses += $uses;

@@ -12,7 +12,8 @@ class Transaction:
     """Collects commands, and sends them in one request. A refused call raises a ValueError, and adds or sends nothing.
 
     Give whole keys: this class does not add the prefix of a framework such as Django.
-    Use once. Without it, a client that sends again may apply the transaction twice, or report False after a success.
+    Give each transaction a name with once.
+    Without a name, a client that sends again may apply the transaction twice, or report False after a success.
 
     A command that stores a value also replaces the expiry and the flags of the item.
     An exptime is in seconds. 0 means forever, and 10^9 or more is a Unix time.
@@ -85,11 +86,11 @@ class Transaction:
         if not re.fullmatch(rb"[^\x00-\x20\x7f]{1,250}", key):
             raise ValueError(f"A key needs 1 to 250 bytes, without spaces or control characters: {key!r}")
         if not all(isinstance(number, int) and number >= 0 for number in numbers):
-            raise ValueError(f"Each number must be an integer, and not negative: {numbers!r}")
+            raise ValueError(f"Each number must be an integer, and not negative. An exptime of 0 means forever: {numbers!r}")
         check, change = b"check " + key, b"change " + key
         uses = {b"check": {check}, b"once": {check, change, b"once"}}.get(verb, {change})
         if uses & self._uses:
-            raise ValueError(f"A transaction has at most one name, and one check and one change per key. Merge the commands: {key!r}")
+            raise ValueError(f"A transaction has at most one name, and one check and one change per key. Merge or drop commands: {key!r}")
         self._uses |= uses
         self._commands.append(b" ".join([verb, key, *(b"%d" % number for number in numbers)]) + b"\r\n")
         return self
@@ -107,7 +108,7 @@ def _require_suitable_client(settings: dict[str, Any]) -> None:
         for client in settings["clients"].values():
             _require_suitable_client(vars(client))
     if "serde" in settings and _alters_bytes(settings["serde"]):
-        raise ValueError("This serde alters bytes. A transaction needs a client without it, and must not append to the serde's items.")
+        raise ValueError("This serde alters bytes. Use a client without it, and do not append to items that the serde has written.")
 
 
 def _alters_bytes(serde: Any) -> bool:

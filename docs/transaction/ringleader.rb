@@ -17,7 +17,8 @@ module Ringleader
   # Collects commands, and sends them in one request. A refused call raises an ArgumentError, and adds or sends nothing.
   #
   # Give whole keys: this class does not add the prefix of a framework such as Rails.
-  # Use once. By default, Dalli sends again after a lost answer. Without once, the transaction may then be applied
+  # Give each transaction a name with once.
+  # By default, Dalli sends again after a lost answer. Without a name, the transaction may then be applied
   # twice, or commit may return false after a success.
   #
   # A command that stores a value also replaces the expiry and the flags of the item.
@@ -88,14 +89,14 @@ module Ringleader
       end
       return if numbers.all? { |number| number.is_a?(Integer) && number >= 0 }
 
-      raise ArgumentError, "Each number must be an integer, and not negative: #{numbers}"
+      raise ArgumentError, "Each number must be an integer, and not negative. An exptime of 0 means forever: #{numbers}"
     end
 
     def use(verb, key)
       uses = { 'check' => [[:check, key]], 'once' => [[:check, key], [:change, key], :once] }[verb] || [[:change, key]]
       if uses.any? { |use| @uses.include?(use) }
         raise ArgumentError, 'A transaction has at most one name, and one check and one change per key. ' \
-                             "Merge the commands: #{key.inspect}"
+                             "Merge or drop commands: #{key.inspect}"
       end
 
       @uses.merge(uses)

@@ -323,7 +323,7 @@ class TransactionFilesIT {
             assertThat(client.commit(pair.get(0), pair.get(1)))
                     .as("%s", pair)
                     .startsWith("refused")
-                    .contains("Merge the commands");
+                    .contains("Merge or drop commands");
         }
     }
 
