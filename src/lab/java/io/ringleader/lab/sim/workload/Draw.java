@@ -18,7 +18,7 @@ final class Draw {
 
     private static final long DAY_SECONDS = 86_400;
     /** This time is in 1970, so it is in the past even for a clock that is wrong by months. */
-    private static final long FIRST_UNIX_TIME = 2_592_001;
+    static final long FIRST_UNIX_TIME = Exptime.MEMCACHED_DATES_FROM;
 
     private final Random random;
     private final Mix mix;
@@ -108,7 +108,7 @@ final class Draw {
             case 2 ->
                 mix.usesUnixTimes()
                         ? nowSeconds + oneOf(-DAY_SECONDS, DAY_SECONDS)
-                        : oneOf(FIRST_UNIX_TIME, DAY_SECONDS);
+                        : oneOf(FIRST_UNIX_TIME, Exptime.LATE_DATES_FROM, DAY_SECONDS);
             default -> DISTANCES.get(random.nextInt(DISTANCES.size()));
         };
     }
