@@ -51,7 +51,7 @@ public record ClusterFacts(
      * {@code writable} is true.
      *
      * @param leader id of the leader; 0 if there is none
-     * @param whole whether all replicas are {@linkplain io.ringleader.cli.client.Survey in step}
+     * @param whole whether all replicas are {@linkplain io.ringleader.cli.client.NodePoll in step}
      * @param electedMillis when the leader was elected, by the leader's clock; 0 if the leader does not know it
      */
     public record Partition(

@@ -4,7 +4,7 @@ import io.ringleader.cli.admin.ClusterFacts.Follower;
 import io.ringleader.cli.admin.ClusterFacts.Partition;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RepartitionState;
-import io.ringleader.cli.client.Survey;
+import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.config.RingRecord;
 import io.ringleader.ring.Ring;
@@ -31,7 +31,7 @@ public final class ClusterReport {
     private static final int NUMBERS_SHOWN = 10;
     private static final long MIB = 1 << 20;
 
-    private final Survey survey;
+    private final NodePoll poll;
     private final List<NodeReport> nodes;
     private final RecoveryAdvice recovery;
     private final List<Partition> partitions;
@@ -48,13 +48,13 @@ public final class ClusterReport {
 
     /** For a command that has asked the nodes only once. Under load, such a report rarely has all replicas in step. */
     public ClusterReport(List<NodeReport> asked, Optional<RingRecord> file) {
-        this(Survey.of(asked), file);
+        this(NodePoll.of(asked), file);
     }
 
     /** @param file the ring in the configuration file; empty if there is no file */
-    public ClusterReport(Survey survey, Optional<RingRecord> file) {
-        this.survey = survey;
-        List<NodeReport> asked = survey.reports();
+    public ClusterReport(NodePoll poll, Optional<RingRecord> file) {
+        this.poll = poll;
+        List<NodeReport> asked = poll.reports();
         Optional<RingRecord> inForce = NodeReport.ringOf(asked);
         // A node that is down and not in the ring has left the cluster, so the report does not list it.
         nodes = asked.stream()
@@ -145,7 +145,7 @@ public final class ClusterReport {
     }
 
     /**
-     * Returns whether the partition has all its replicas, and all are {@linkplain Survey#isInStep in step}. The report of the
+     * Returns whether the partition has all its replicas, and all are {@linkplain NodePoll#isInStep in step}. The report of the
      * leader is not enough. Suppose node 3 restarts and lacks 100,000 entries. Then the leader soon reports {@code replicate}
      * for node 3, long before node 3 has all these entries. The command trusts the leader only about nodes that it has not asked.
      */
@@ -155,7 +155,7 @@ public final class ClusterReport {
                 && followers.stream().allMatch(each -> each.sync().equals("replicate"))
                 && nodes.stream()
                         .filter(node -> node.hasReplica(partition) || ids.contains(node.id()))
-                        .allMatch(node -> survey.isInStep(node, partition));
+                        .allMatch(node -> poll.isInStep(node, partition));
     }
 
     /**

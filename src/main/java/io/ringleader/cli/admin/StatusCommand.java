@@ -3,7 +3,7 @@ package io.ringleader.cli.admin;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
-import io.ringleader.cli.client.Survey;
+import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.PlainWriter;
 import io.ringleader.cli.common.Subcommand;
@@ -144,15 +144,15 @@ public final class StatusCommand extends Subcommand {
      * Asks again while an election may be in progress, or a voter is not in step yet, until the timeout. A healthy cluster
      * transfers leaderships, for example after a restart, and during a transfer no node may report that it leads.
      */
-    private Survey survey(Question question) throws InterruptedException {
+    private NodePoll poll(Question question) throws InterruptedException {
         long startNanos = System.nanoTime();
-        Survey survey = Survey.of(ask(question));
-        while ((survey.awaitsVoter() || new ClusterReport(survey, question.ring()).expectsLeader())
+        NodePoll poll = NodePoll.of(ask(question));
+        while ((poll.awaitsVoter() || new ClusterReport(poll, question.ring()).expectsLeader())
                 && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < timeoutMillis) {
             Thread.sleep(RETRY_MILLIS);
-            survey = survey.next(ask(question));
+            poll = poll.next(ask(question));
         }
-        return survey;
+        return poll;
     }
 
     private List<NodeReport> ask(Question question) throws InterruptedException {
@@ -163,9 +163,9 @@ public final class StatusCommand extends Subcommand {
 
     /** Asks all nodes and prints the result. Returns whether the cluster is healthy. */
     private boolean show(Question question) throws ConfigException, InterruptedException {
-        Survey survey = survey(question);
-        List<NodeReport> nodes = survey.reports();
-        ClusterReport report = new ClusterReport(survey, question.ring());
+        NodePoll poll = poll(question);
+        List<NodeReport> nodes = poll.reports();
+        ClusterReport report = new ClusterReport(poll, question.ring());
         if (partition != null && report.partitions() > 0 && (partition < 0 || partition >= report.partitions())) {
             throw new CommandFailedException(
                     "there is no partition " + partition + "; there are 0 to " + (report.partitions() - 1) + ".");

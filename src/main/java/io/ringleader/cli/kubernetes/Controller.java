@@ -6,7 +6,7 @@ import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.cli.client.RingClient;
-import io.ringleader.cli.client.Survey;
+import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.kubernetes.Observed.Pod;
 import io.ringleader.cli.kubernetes.Observed.StatefulSet;
@@ -86,22 +86,22 @@ final class Controller {
         }
         boolean hasOtherZones = otherZones.existBeside(pods);
         Optional<ClusterConfig> access = access(wanted, file);
-        Survey survey = access.isPresent() ? survey(silent, targets, access.get()) : Survey.of(silent);
-        requireOneCluster(release.names(), survey.reports());
-        return new Observed(set, file, pods, survey, hasOtherZones);
+        NodePoll poll = access.isPresent() ? poll(silent, targets, access.get()) : NodePoll.of(silent);
+        requireOneCluster(release.names(), poll.reports());
+        return new Observed(set, file, pods, poll, hasOtherZones);
     }
 
     /** Asks again while a voter is not in step yet, as {@code ringleader status} does. */
-    private static Survey survey(List<NodeReport> silent, List<NodeTarget> targets, ClusterConfig config)
+    private static NodePoll poll(List<NodeReport> silent, List<NodeTarget> targets, ClusterConfig config)
             throws InterruptedException {
         long startNanos = System.nanoTime();
-        Survey survey = Survey.of(List.of());
+        NodePoll poll = NodePoll.of(List.of());
         while (true) {
             List<NodeReport> reports = new ArrayList<>(silent);
             reports.addAll(ask(targets, config));
-            survey = survey.next(reports);
-            if (!survey.awaitsVoter() || System.nanoTime() - startNanos >= ANSWER_MILLIS * Clock.NANOS_PER_MILLI) {
-                return survey;
+            poll = poll.next(reports);
+            if (!poll.awaitsVoter() || System.nanoTime() - startNanos >= ANSWER_MILLIS * Clock.NANOS_PER_MILLI) {
+                return poll;
             }
             Thread.sleep(RETRY_MILLIS);
         }

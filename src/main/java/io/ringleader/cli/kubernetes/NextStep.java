@@ -257,7 +257,7 @@ record NextStep(Wanted wanted, Observed seen) {
                 reasons.add(name + " is not ready.");
             }
         }
-        ClusterFacts facts = new ClusterReport(seen.survey().next(reports), Optional.empty()).facts(Optional.empty());
+        ClusterFacts facts = new ClusterReport(seen.poll().next(reports), Optional.empty()).facts(Optional.empty());
         if (!UpgradeAdvice.obstacles(facts, "the new image").isEmpty()) {
             reasons.add(
                     facts.moving().isEmpty()

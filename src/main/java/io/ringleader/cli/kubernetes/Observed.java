@@ -1,7 +1,7 @@
 package io.ringleader.cli.kubernetes;
 
 import io.ringleader.cli.client.NodeReport;
-import io.ringleader.cli.client.Survey;
+import io.ringleader.cli.client.NodePoll;
 import io.ringleader.config.RingRecord;
 import java.util.List;
 import java.util.Optional;
@@ -11,12 +11,12 @@ import java.util.Optional;
  *
  * @param file empty until the controller has filled the Secret
  * @param pods the pods that exist, in the order of their nodes
- * @param survey has a report for each pod that the StatefulSet should have
+ * @param poll has a report for each pod that the StatefulSet should have
  * @param hasOtherZones whether all pods are in one zone, although some machines are in another zone
  */
-record Observed(StatefulSet set, Optional<NodeFile> file, List<Pod> pods, Survey survey, boolean hasOtherZones) {
+record Observed(StatefulSet set, Optional<NodeFile> file, List<Pod> pods, NodePoll poll, boolean hasOtherZones) {
     List<NodeReport> reports() {
-        return survey.reports();
+        return poll.reports();
     }
 
     /**

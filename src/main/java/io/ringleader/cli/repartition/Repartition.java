@@ -5,7 +5,7 @@ import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.client.RepartitionState;
-import io.ringleader.cli.client.Survey;
+import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.config.RepartitionOrder;
 import io.ringleader.config.RepartitionOrder.Step;
@@ -57,7 +57,7 @@ public final class Repartition {
     // Set by each call of plan().
     private String clusterName;
     private List<NodeTarget> nodes;
-    private Survey survey;
+    private NodePoll poll;
     private RepartitionPlan plan;
     private long attempt;
     private long checkedRevision;
@@ -88,16 +88,16 @@ public final class Repartition {
         nodes = found.nodes().stream()
                 .filter(node -> found.ring().has(node.id()) && !without.contains(node.id()))
                 .toList();
-        survey = Survey.of(List.of());
+        poll = NodePoll.of(List.of());
         await(SETTLE_NANOS, () -> {
-            survey = survey.next(askAll());
-            plan = new RepartitionPlan(survey.reports(), without, wanted);
+            poll = poll.next(askAll());
+            plan = new RepartitionPlan(poll.reports(), without, wanted);
             Optional<String> mistake =
                     plan.mistake(NodeReport.ringOf(plan.reports()).orElse(found.ring()));
             if (mistake.isPresent()) {
                 throw new CommandFailedException(mistake.get() + ".");
             }
-            return plan.obstacle(survey);
+            return plan.obstacle(poll);
         });
         if (plan.stage() == RepartitionPlan.Stage.OPEN) {
             check();

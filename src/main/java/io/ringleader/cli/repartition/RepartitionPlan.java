@@ -2,7 +2,7 @@ package io.ringleader.cli.repartition;
 
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RepartitionState;
-import io.ringleader.cli.client.Survey;
+import io.ringleader.cli.client.NodePoll;
 import io.ringleader.config.RingRecord;
 import io.ringleader.net.peer.Feature;
 import io.ringleader.recovery.Lineage;
@@ -98,9 +98,9 @@ public record RepartitionPlan(List<NodeReport> reports, Set<Integer> without, Cl
     /**
      * Returns why the nodes cannot take the next step now. Nodes that have just started may need a moment.
      *
-     * @param survey has the {@link #reports}
+     * @param poll has the {@link #reports}
      */
-    Optional<String> obstacle(Survey survey) {
+    Optional<String> obstacle(NodePoll poll) {
         Optional<String> ofNode = reports.stream()
                 .flatMap(node -> obstacle(node).map(why -> "node " + node.id() + " " + why).stream())
                 .findFirst();
@@ -118,7 +118,7 @@ public record RepartitionPlan(List<NodeReport> reports, Set<Integer> without, Cl
         Ring ring = ring().ring();
         return IntStream.range(0, ring.partitions())
                 .boxed()
-                .flatMap(partition -> obstacle(partition, ring.replicas(partition), survey).stream())
+                .flatMap(partition -> obstacle(partition, ring.replicas(partition), poll).stream())
                 .findFirst();
     }
 
@@ -141,7 +141,7 @@ public record RepartitionPlan(List<NodeReport> reports, Set<Integer> without, Cl
         return node.canWrite() ? Optional.empty() : node.diskTrouble().map(trouble -> "cannot write: " + trouble);
     }
 
-    private Optional<String> obstacle(int partition, List<Integer> assigned, Survey survey) {
+    private Optional<String> obstacle(int partition, List<Integer> assigned, NodePoll poll) {
         Optional<NodeReport> leader =
                 reports.stream().filter(node -> node.leads(partition)).findFirst();
         if (!RepartitionState.hasLeader(reports, partition)) {
@@ -152,7 +152,7 @@ public record RepartitionPlan(List<NodeReport> reports, Set<Integer> without, Cl
                                 node -> assigned.contains(node.id()) && assigned.containsAll(node.followers(partition)))
                 && reports.stream()
                         .filter(node -> assigned.contains(node.id()))
-                        .allMatch(node -> survey.isInStep(node, partition));
+                        .allMatch(node -> poll.isInStep(node, partition));
         return isInPlace || isReachedBy(ring())
                 ? Optional.empty()
                 : Optional.of("the replicas of partition " + partition

@@ -12,7 +12,7 @@ import java.util.Map;
  * all entries that were committed then (§5.4.1). Later entries do not count, because under load a follower nearly always has an
  * unapplied entry.
  */
-public final class Survey {
+public final class NodePoll {
     /** The end of the log that the replicas of a partition must apply. */
     private record Goal(long term, boolean isOfLeader, long index) {
         static final Comparator<Goal> BY_LEADER =
@@ -27,23 +27,23 @@ public final class Survey {
     private final List<NodeReport> reports;
     private final Map<Integer, Goal> goals;
 
-    private Survey(List<NodeReport> reports, Map<Integer, Goal> goals) {
+    private NodePoll(List<NodeReport> reports, Map<Integer, Goal> goals) {
         this.reports = List.copyOf(reports);
         this.goals = goals;
     }
 
-    /** Begins a survey with the first reports. */
-    public static Survey of(List<NodeReport> reports) {
-        return new Survey(List.of(), Map.of()).next(reports);
+    /** Begins a poll with the first reports. */
+    public static NodePoll of(List<NodeReport> reports) {
+        return new NodePoll(List.of(), Map.of()).next(reports);
     }
 
-    /** Returns the survey with newer reports. A new leader sets a new goal, because it may lack the end of the old leader's log. */
-    public Survey next(List<NodeReport> newer) {
+    /** Returns the poll with newer reports. A new leader sets a new goal, because it may lack the end of the old leader's log. */
+    public NodePoll next(List<NodeReport> newer) {
         Map<Integer, Goal> kept = new HashMap<>(goals);
         newestLogs(newer)
                 .forEach((partition, goal) ->
                         kept.merge(partition, goal, (old, now) -> Goal.BY_LEADER.compare(now, old) > 0 ? now : old));
-        return new Survey(newer, kept);
+        return new NodePoll(newer, kept);
     }
 
     /** Takes the log of the leader. If the leader has not reported, takes the longest log in the highest term. */
