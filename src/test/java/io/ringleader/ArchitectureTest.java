@@ -171,6 +171,7 @@ class ArchitectureTest {
         arrows.put("lab.learn", and(inTheJar, "lab.script", "lab.mutants", "lab.project"));
         arrows.put("lab.play", and(inTheJar, "lab.script", "lab.mutants", "lab.learn"));
         arrows.put("lab.example", List.of("raft", "driver"));
+        arrows.put("lab.ringlet", List.of("raft", "driver"));
         arrows.put("lab.common", List.of("lab.protocol"));
         arrows.put("lab.browser", List.of());
         arrows.put("lab.manual", List.of("cli"));

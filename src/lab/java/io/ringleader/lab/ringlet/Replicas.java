@@ -1,0 +1,52 @@
+package io.ringleader.lab.ringlet;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.toMap;
+
+import io.ringleader.driver.Replica;
+import io.ringleader.raft.Created;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * The replicas at this node. Each partition is a Raft group of its own, with its own leader and log. The library does the
+ * elections (§5.2), the replication (§5.3), the files and the snapshots (§7).
+ */
+final class Replicas {
+    private final Map<Integer, Replica> byPartition = new HashMap<>();
+
+    /** @param onFailure hears if a replica stops, for example because its disk is full */
+    Replicas(Ring ring, Node self, Path directory, Consumer<Throwable> onFailure) throws IOException {
+        for (int partition = 0; partition < Ring.PARTITIONS; partition++) {
+            if (ring.nodesOf(partition).contains(self)) {
+                Replica replica = start(ring, self, partition, directory.resolve("partition-" + partition));
+                replica.stopped().whenComplete((nothing, failure) -> onFailure.accept(failure));
+                byPartition.put(partition, replica);
+            }
+        }
+    }
+
+    /** After a restart, the replica loads its snapshot into the empty {@link Partition}, and applies the later entries. */
+    private static Replica start(Ring ring, Node self, int partition, Path directory) throws IOException {
+        Map<Long, Node> voters = ring.nodesOf(partition).stream().collect(toMap(Node::id, node -> node));
+        Created identity =
+                Created.voter(self.id(), voters.keySet().stream().sorted().toList());
+        return Replica.start(directory, identity, id -> voters.get(id).raftAddress(partition), new Partition());
+    }
+
+    /**
+     * Works at a follower, too. {@code submit} passes a write to the leader, and completes when a quorum has the write on
+     * disk and this replica has applied it. {@code read} writes nothing: it gets the commit index from a leader that a
+     * quorum has just confirmed, and waits until this replica has applied that index (thesis §6.4).
+     */
+    CompletableFuture<String> execute(Request request) {
+        Replica replica = byPartition.get(request.command().partition());
+        CompletableFuture<byte[]> reply =
+                request.command().isRead() ? replica.read(request.encode()) : replica.submit(request.encode());
+        return reply.thenApply(bytes -> new String(bytes, ISO_8859_1));
+    }
+}

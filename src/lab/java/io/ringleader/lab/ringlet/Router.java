@@ -1,0 +1,107 @@
+package io.ringleader.lab.ringlet;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.ringleader.lab.ringlet.Command.Verb;
+import io.ringleader.lab.ringlet.Request.WriteId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+
+/**
+ * Sends each command to a replica of its partition, and repeats it until a replica answers. The router is the "client"
+ * of the paper (§8): it gives each write an id, by which {@link Sessions} recognizes the copies. It is thread-safe.
+ */
+final class Router {
+    static final String OUTCOME_UNKNOWN = "SERVER_ERROR outcome unknown: no replica has answered in time";
+    static final String UNAVAILABLE = "SERVER_ERROR no replica has answered in time";
+
+    private static final long ATTEMPT_MILLIS = 2_000;
+    private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(20, MILLISECONDS);
+
+    /** Takes a request to the replica at a node. If the future fails, the request may still take effect, even later. */
+    interface Network {
+        CompletableFuture<String> send(Node node, Request request);
+    }
+
+    private final Ring ring;
+    private final Node self;
+    private final Network network;
+    private final Duration timeout;
+
+    /** For each partition, the next id of each session that has no write in flight. */
+    private final Map<Integer, Queue<WriteId>> idleSessions = new ConcurrentHashMap<>();
+
+    /** For each partition, the node that has answered last, so that a dead node does not delay every request. */
+    private final Map<Integer, Node> lastResponders = new ConcurrentHashMap<>();
+
+    Router(Ring ring, Node self, Network network, Duration timeout) {
+        this.ring = ring;
+        this.self = self;
+        this.network = network;
+        this.timeout = timeout;
+    }
+
+    /** Returns the reply for the client, without its last line end. The future never fails. */
+    CompletableFuture<String> execute(Command command) {
+        if (command.isRead()) {
+            return deliver(new Request(WriteId.NONE, command)).exceptionally(failure -> UNAVAILABLE);
+        }
+        return borrowSession(command).thenCompose(id -> write(id, command)).exceptionally(failure -> OUTCOME_UNKNOWN);
+    }
+
+    /** A partition remembers only the last write of a session, so each write in flight needs a session of its own. */
+    private CompletableFuture<WriteId> borrowSession(Command command) {
+        WriteId idle = idleSessionsOf(command.partition()).poll();
+        if (idle != null) {
+            return CompletableFuture.completedFuture(idle);
+        }
+        // A copy of this request does no harm: it opens a second session, which nobody uses.
+        Request open = new Request(WriteId.NONE, Command.of(Verb.OPEN_SESSION, command.key()));
+        return deliver(open).thenApply(session -> new WriteId(Long.parseLong(session), 1));
+    }
+
+    /** Gives the session back after a reply. After a timeout, the write may still be in flight, so the session is dropped. */
+    private CompletableFuture<String> write(WriteId id, Command command) {
+        return deliver(new Request(id, command)).thenApply(reply -> {
+            if (!reply.equals(Sessions.EXPIRED)) {
+                idleSessionsOf(command.partition()).add(id.next());
+            }
+            return reply;
+        });
+    }
+
+    private Queue<WriteId> idleSessionsOf(int partition) {
+        return idleSessions.computeIfAbsent(partition, absent -> new ConcurrentLinkedQueue<>());
+    }
+
+    private CompletableFuture<String> deliver(Request request) {
+        int partition = request.command().partition();
+        List<Node> nodes = ring.nodesOf(partition);
+        Node first = nodes.contains(self) ? self : lastResponders.getOrDefault(partition, nodes.get(0));
+        CompletableFuture<String> reply = new CompletableFuture<>();
+        attempt(request, nodes, first, reply);
+        return reply.orTimeout(timeout.toMillis(), MILLISECONDS);
+    }
+
+    /**
+     * An attempt fails if the library says TRY_AGAIN or UNKNOWN, or if the node is dead or slow. The router need not know
+     * whether the attempt has taken effect, because the next attempt has the same id.
+     */
+    private void attempt(Request request, List<Node> nodes, Node node, CompletableFuture<String> reply) {
+        network.send(node, request).orTimeout(ATTEMPT_MILLIS, MILLISECONDS).whenComplete((text, failure) -> {
+            if (failure == null) {
+                lastResponders.put(request.command().partition(), node);
+                reply.complete(text);
+            } else if (!reply.isDone()) {
+                Node next = nodes.get((nodes.indexOf(node) + 1) % nodes.size());
+                AFTER_PAUSE.execute(() -> attempt(request, nodes, next, reply));
+            }
+        });
+    }
+}
