@@ -23,7 +23,7 @@ list = awk -F ':.*\#\# ' '/^\#\#@ / { heading = gap substr($$0, 5) "\n"; gap = "
 		print text }' $(MAKEFILE_LIST)
 
 help:
-	@$(call list,run|build|clean|show|sim|exercise|project|check|test|one|test-long|lint|format|package)
+	@$(call list,run|build|clean|show|sim|ringlet|exercise|project|check|test|one|test-long|lint|format|package)
 	@printf '\n"make help-all" also lists the benchmarks, the larger tests and all other targets.\n'
 
 help-all:
@@ -82,6 +82,10 @@ show: build ## Make a web page of a lesson in src/lab/course/lessons (SCRIPT=ele
 SEED ?= 1
 sim: build ## Simulate a cluster with random faults (SEED=1, ARGS="--html run.html")
 	@bin/ringleader simulate --seed $(SEED) $(ARGS)
+
+ringlet: PORT = 7210
+ringlet: ## Run five nodes of Ringlet, the small database of docs/ringlet.md, until Ctrl-C (PORT=7210)
+	@exec src/lab/bin/ringlet.sh target/ringlet '$(PORT)'
 
 RULE ?=
 # Only the exercises of the database have drafts, and need the jar.
