@@ -83,6 +83,7 @@ class PagesTest {
                 "docs/architecture.md",
                 "docs/guarantees.md",
                 "docs/raft.md",
+                "docs/ringlet.md",
                 "docs/tour.md",
                 "docs/transaction-tour.md",
                 "docs/glossary.md"
@@ -124,7 +125,7 @@ class PagesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @ValueSource(strings = {"docs/tour.md", "docs/transaction-tour.md"})
+    @ValueSource(strings = {"docs/ringlet.md", "docs/tour.md", "docs/transaction-tour.md"})
     void aTourShowsWholeMethodsAsTheyAre(Path tour) throws IOException {
         assertThat(tour).content().contains("```java");
         assertThat(Excerpts.notWholeMethods(tour))
