@@ -1,0 +1,158 @@
+package io.ringleader.lab.ringlet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.lab.ringlet.Command.Verb;
+import io.ringleader.lab.ringlet.Request.WriteId;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A write takes effect once, however its copies reach the log. The key "visits" has no replica at the router's node. */
+class RetriesTest {
+    private static final Command INCR = new Command(Verb.INCR, "visits", 0, 1, "");
+    private static final Command GET = Command.of(Verb.GET, "visits");
+
+    private final LocalPartitions partitions = new LocalPartitions();
+
+    @BeforeEach
+    void setToZero() {
+        partitions.execute(new Request(openSession(), new Command(Verb.SET, "visits", 0, 0, "0")));
+    }
+
+    @Test
+    void anIncrWhoseReplyIsLostCountsOnce() {
+        List<Node> asked = new CopyOnWriteArrayList<>();
+        Router router = LocalPartitions.router((node, request) -> {
+            CompletableFuture<String> reply = partitions.send(node, request);
+            if (request.command().equals(INCR)) {
+                asked.add(node);
+                return asked.size() < 3 ? LocalPartitions.lost() : reply;
+            }
+            return reply;
+        });
+
+        assertThat(router.execute(INCR).join()).isEqualTo("1");
+        assertThat(count()).isEqualTo("1");
+        assertThat(asked).hasSize(3).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aCopyBehindALaterWriteHasNoEffect() {
+        WriteId first = openSession();
+        incr(first);
+        incr(first.next());
+
+        incr(first);
+
+        assertThat(count()).isEqualTo("2");
+    }
+
+    @Test
+    void aCopyAfterASnapshotGetsTheFirstReply() {
+        WriteId id = openSession();
+        incr(id);
+        incr(openSession());
+        partitions.restartFromSnapshots();
+
+        assertThat(incr(id)).isEqualTo("1");
+        assertThat(count()).isEqualTo("2");
+    }
+
+    @Test
+    void aCopyAfterTheEvictionOfItsSessionHasNoEffect() {
+        WriteId id = openSession();
+        incr(id);
+        openSessions(Sessions.SESSIONS_MAX);
+
+        assertThat(incr(id)).isEqualTo(Sessions.EXPIRED);
+        assertThat(count()).isEqualTo("1");
+    }
+
+    @Test
+    void theSessionWithTheOldestWriteIsEvictedEvenAfterASnapshot() {
+        WriteId busy = openSession();
+        WriteId idle = openSession();
+        incr(busy);
+        partitions.restartFromSnapshots();
+        openSessions(Sessions.SESSIONS_MAX - 1);
+
+        assertThat(incr(idle)).isEqualTo(Sessions.EXPIRED);
+        assertThat(incr(busy.next())).isEqualTo("2");
+    }
+
+    @Test
+    void aRouterReplacesAnExpiredSession() {
+        Router router = LocalPartitions.router(partitions);
+        router.execute(INCR).join();
+        openSessions(Sessions.SESSIONS_MAX);
+
+        assertThat(router.execute(INCR).join()).isEqualTo(Sessions.EXPIRED);
+        assertThat(router.execute(INCR).join()).isEqualTo("2");
+    }
+
+    @Test
+    void onlyWritesInFlightTogetherNeedSeveralSessions() {
+        List<WriteId> ids = new CopyOnWriteArrayList<>();
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        Router router = LocalPartitions.router((node, request) -> {
+            if (!request.command().equals(INCR)) {
+                return partitions.send(node, request);
+            }
+            ids.add(request.id());
+            return gate.thenCompose(open -> partitions.send(node, request));
+        });
+        CompletableFuture<Void> both = CompletableFuture.allOf(router.execute(INCR), router.execute(INCR));
+        gate.complete(null);
+        both.join();
+
+        assertThat(router.execute(INCR).join()).isEqualTo("3");
+        assertThat(ids.stream().map(WriteId::session).distinct()).hasSize(2);
+    }
+
+    @Test
+    void aDeadNodeIsNotAskedAgain() {
+        Node dead = new Ring(LocalPartitions.NODES).nodesOf(GET.partition()).get(0);
+        List<Node> asked = new CopyOnWriteArrayList<>();
+        Router router = LocalPartitions.router((node, request) -> {
+            asked.add(node);
+            return node.equals(dead) ? LocalPartitions.lost() : partitions.send(node, request);
+        });
+        router.execute(GET).join();
+        router.execute(GET).join();
+
+        assertThat(asked).containsOnlyOnce(dead);
+    }
+
+    @Test
+    void withoutAnyReplyTheOutcomeOfAWriteIsUnknown() {
+        List<Node> nodes = LocalPartitions.NODES;
+        Router router =
+                new Router(new Ring(nodes), nodes.get(0), (node, request) -> LocalPartitions.lost(), Duration.ZERO);
+
+        assertThat(router.execute(INCR).join()).isEqualTo(Router.OUTCOME_UNKNOWN);
+        assertThat(router.execute(GET).join()).isEqualTo(Router.UNAVAILABLE);
+    }
+
+    private WriteId openSession() {
+        String session = partitions.execute(new Request(WriteId.NONE, Command.of(Verb.OPEN_SESSION, "visits")));
+        return new WriteId(Long.parseLong(session), 1);
+    }
+
+    private void openSessions(int count) {
+        for (int i = 0; i < count; i++) {
+            openSession();
+        }
+    }
+
+    private String incr(WriteId id) {
+        return partitions.execute(new Request(id, INCR));
+    }
+
+    private String count() {
+        return partitions.execute(new Request(WriteId.NONE, GET)).split("\r\n")[1];
+    }
+}
