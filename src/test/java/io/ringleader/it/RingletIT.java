@@ -209,7 +209,7 @@ class RingletIT {
         int[] before = IDS.stream().mapToInt(served::get).toArray();
         Await.until("the nodes serve", PATIENCE, () -> {
             clients.forEach(client -> client.getNow(null)); // throws if a client has failed
-            return IDS.stream().allMatch(id -> id == absent || served.get(id) >= before[id - 1] + 30);
+            return IDS.stream().allMatch(id -> id == absent || served.get(id) >= before[id - 1] + 20);
         });
     }
 

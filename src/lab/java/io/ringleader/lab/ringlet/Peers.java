@@ -22,7 +22,7 @@ import java.util.concurrent.Executors;
  * connections. Raft's own messages do not pass through here.
  */
 final class Peers {
-    /** Frees the connection to a node that hangs. The router has stopped waiting before. */
+    /** Frees the connection to a node that hangs. By then, the router has already asked another node. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final HttpClient client =

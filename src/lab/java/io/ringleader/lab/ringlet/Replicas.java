@@ -4,19 +4,33 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.toMap;
 
 import io.ringleader.driver.Replica;
+import io.ringleader.driver.Settings;
 import io.ringleader.raft.Created;
+import io.ringleader.raft.RaftConfig;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /**
  * The replicas at this node. Each partition is a Raft group of its own, with its own leader and log. The library does the
  * elections (§5.2), the replication (§5.3), the files and the snapshots (§7).
  */
 final class Replicas {
+    /** Slower than the library's defaults, so that five nodes keep their leaders on one busy laptop (§5.6). */
+    private static final RaftConfig TIMING = RaftConfig.builder()
+            .heartbeat(Duration.ofMillis(200))
+            .electionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(2))
+            .build();
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final long SNAPSHOT_AFTER_LOG_BYTES = 4 * 1024 * 1024;
+
     private final Map<Integer, Replica> byPartition = new HashMap<>();
 
     /** @param onFailure hears if a replica stops, for example because its disk is full */
@@ -35,7 +49,9 @@ final class Replicas {
         Map<Long, Node> voters = ring.nodesOf(partition).stream().collect(toMap(Node::id, node -> node));
         Created identity =
                 Created.voter(self.id(), voters.keySet().stream().sorted().toList());
-        return Replica.start(directory, identity, id -> voters.get(id).raftAddress(partition), new Partition());
+        LongFunction<InetSocketAddress> addresses = id -> voters.get(id).raftAddress(partition);
+        Settings settings = new Settings(TIMING, REQUEST_TIMEOUT, SNAPSHOT_AFTER_LOG_BYTES);
+        return Replica.start(directory, identity, addresses, new Partition(), settings);
     }
 
     /**

@@ -7,8 +7,8 @@ import java.util.List;
 
 /** Connects the parts of one node, and runs the node until its process is killed. */
 public final class Ringlet {
-    /** Long enough for several elections. */
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+    /** How long a router repeats a request. This is enough for several elections. */
+    private static final Duration ROUTER_TIMEOUT = Duration.ofSeconds(10);
 
     private Ringlet() {}
 
@@ -40,7 +40,7 @@ public final class Ringlet {
         Peers peers = new Peers(self, replicas);
         Router.Network network =
                 (node, request) -> node.equals(self) ? replicas.execute(request) : peers.forward(node, request);
-        Router router = new Router(ring, self, network, REQUEST_TIMEOUT);
+        Router router = new Router(ring, self, network, ROUTER_TIMEOUT);
         ClientLoop clients = new ClientLoop(self.clientAddress(), router);
 
         System.out.println("Node " + id + " serves clients at port " + self.port() + ".");

@@ -94,11 +94,14 @@ final class Router {
      * whether the attempt has taken effect, because the next attempt has the same id.
      */
     private void attempt(Request request, List<Node> nodes, Node node, CompletableFuture<String> reply) {
-        network.send(node, request).orTimeout(ATTEMPT_MILLIS, MILLISECONDS).whenComplete((text, failure) -> {
-            if (failure == null) {
-                lastResponders.put(request.command().partition(), node);
-                reply.complete(text);
-            } else if (!reply.isDone()) {
+        CompletableFuture<String> answer = network.send(node, request);
+        // Even a late answer counts. Otherwise a slow disk would fail every attempt.
+        answer.thenAccept(text -> {
+            lastResponders.put(request.command().partition(), node);
+            reply.complete(text);
+        });
+        answer.copy().orTimeout(ATTEMPT_MILLIS, MILLISECONDS).whenComplete((text, failure) -> {
+            if (failure != null && !reply.isDone()) {
                 Node next = nodes.get((nodes.indexOf(node) + 1) % nodes.size());
                 AFTER_PAUSE.execute(() -> attempt(request, nodes, next, reply));
             }

@@ -114,6 +114,21 @@ class RetriesTest {
     }
 
     @Test
+    void theAnswerOfASlowNodeCountsEvenAfterTheNextAttemptHasBegun() {
+        Node slow = new Ring(LocalPartitions.NODES).nodesOf(GET.partition()).get(0);
+        CompletableFuture<String> lateAnswer = new CompletableFuture<>();
+        Router router = LocalPartitions.router((node, request) -> {
+            if (node.equals(slow)) {
+                return lateAnswer;
+            }
+            lateAnswer.complete("late");
+            return CompletableFuture.completedFuture("second");
+        });
+
+        assertThat(router.execute(GET).join()).isEqualTo("late");
+    }
+
+    @Test
     void aDeadNodeIsNotAskedAgain() {
         Node dead = new Ring(LocalPartitions.NODES).nodesOf(GET.partition()).get(0);
         List<Node> asked = new CopyOnWriteArrayList<>();
