@@ -29,7 +29,7 @@ final class CommandLine {
     OptionalLong valueBytes() {
         String length = switch (name) {
             case "set", "add", "cas", "replace", "append", "prepend" -> words.size() > 4 ? words.get(4) : "";
-            case "ms" -> words.size() > 2 ? words.get(2) : "";
+            case "ms" -> words.size() > 2 ? words.get(2) : ""; // memcached's "meta set"
             default -> "";
         };
         return length.matches("\\d{1,18}") ? OptionalLong.of(Long.parseLong(length)) : OptionalLong.empty();
@@ -67,7 +67,7 @@ final class CommandLine {
 
     /** Each key is a command of its own, because the keys may be in different partitions. */
     private List<Step> get(Verb verb) {
-        require(words.size() > 1, "write: " + name + " KEY...");
+        require(words.size() > 1, "usage: " + name + " KEY...");
         List<Step> steps = new ArrayList<>();
         for (int position = 1; position < words.size(); position++) {
             steps.addAll(execute(Command.of(verb, key(position))));
@@ -77,24 +77,24 @@ final class CommandLine {
     }
 
     private Command store(Verb verb, String value) {
-        require(words.size() == 5 && valueBytes().isPresent(), "write: " + name + " KEY FLAGS 0 BYTES [noreply]");
+        require(words.size() == 5 && valueBytes().isPresent(), "usage: " + name + " KEY FLAGS 0 BYTES [noreply]");
         requireNoExpiry();
         return new Command(verb, key(1), unsigned(2, Integer.SIZE), 0, value);
     }
 
     private Command cas(String value) {
-        require(words.size() == 6 && valueBytes().isPresent(), "write: cas KEY FLAGS 0 BYTES VERSION [noreply]");
+        require(words.size() == 6 && valueBytes().isPresent(), "usage: cas KEY FLAGS 0 BYTES VERSION [noreply]");
         requireNoExpiry();
         return new Command(Verb.CAS, key(1), unsigned(2, Integer.SIZE), unsigned(5, Long.SIZE), value);
     }
 
     private Command delete() {
-        require(words.size() == 2, "write: delete KEY [noreply]");
+        require(words.size() == 2, "usage: delete KEY [noreply]");
         return Command.of(Verb.DELETE, key(1));
     }
 
     private Command incr() {
-        require(words.size() == 3, "write: incr KEY AMOUNT [noreply]");
+        require(words.size() == 3, "usage: incr KEY AMOUNT [noreply]");
         return new Command(Verb.INCR, key(1), 0, unsigned(2, Long.SIZE), "");
     }
 

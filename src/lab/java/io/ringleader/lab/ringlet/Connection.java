@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 final class Connection {
     private static final int READ_BYTES = 8 * 1024;
 
-    private final SelectionKey key;
+    private final SelectionKey selectionKey;
     private final SocketChannel channel;
     private final Router router;
     private final Executor loop;
@@ -28,9 +28,9 @@ final class Connection {
     private ByteBuffer output = ByteBuffer.allocate(0);
     private boolean isExecuting;
 
-    Connection(SelectionKey key, Router router, Executor loop) {
-        this.key = key;
-        this.channel = (SocketChannel) key.channel();
+    Connection(SelectionKey selectionKey, Router router, Executor loop) {
+        this.selectionKey = selectionKey;
+        this.channel = (SocketChannel) selectionKey.channel();
         this.router = router;
         this.loop = loop;
     }
@@ -38,14 +38,14 @@ final class Connection {
     /** Does all that is possible without waiting. The loop calls this when the socket is ready, or a reply has come. */
     void proceed() {
         try {
-            if (key.interestOps() == SelectionKey.OP_READ) {
+            if (selectionKey.interestOps() == SelectionKey.OP_READ) {
                 receive();
             }
             while (channel.isOpen() && !isExecuting && flush() && findStep()) {
                 begin(steps.remove());
             }
             if (channel.isOpen()) {
-                key.interestOps(awaitedEvent());
+                selectionKey.interestOps(awaitedEvent());
             }
         } catch (IOException e) {
             close(); // the client has gone

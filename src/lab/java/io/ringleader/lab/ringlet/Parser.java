@@ -28,8 +28,8 @@ final class Parser {
         int newline = input.indexOf("\n");
         int lineBytes = newline < 0 ? input.length() : newline + 1;
         if (lineBytes > LINE_MAX_BYTES) {
-            // The unread end of the line may say noreply, so the connection must close.
-            return List.of(new Step.Reply("CLIENT_ERROR a line has at most " + LINE_MAX_BYTES + " bytes", true));
+            boolean noreply = true; // the unread end of the line may say so. The connection then closes after the error
+            return List.of(new Step.Reply("CLIENT_ERROR a line has at most " + LINE_MAX_BYTES + " bytes", noreply));
         }
         if (newline < 0) {
             return List.of();
@@ -42,7 +42,7 @@ final class Parser {
         return line.steps("");
     }
 
-    /** Takes the value even if the command is refused. Otherwise the value would be executed as the next command. */
+    /** Takes the announced value even if the command is refused. Otherwise the value would be executed as the next command. */
     private List<Step> takeWithValue(CommandLine line, int lineBytes, long valueBytes) {
         long commandBytes = lineBytes + valueBytes + "\r\n".length();
         if (valueBytes > VALUE_MAX_BYTES) {

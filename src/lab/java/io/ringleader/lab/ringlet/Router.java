@@ -52,7 +52,7 @@ final class Router {
         if (command.isRead()) {
             return deliver(new Request(WriteId.NONE, command)).exceptionally(failure -> UNAVAILABLE);
         }
-        return borrowSession(command).thenCompose(id -> write(id, command)).exceptionally(failure -> OUTCOME_UNKNOWN);
+        return borrowSession(command).thenCompose(id -> write(id, command)).exceptionally(failure -> UNAVAILABLE);
     }
 
     /** A partition remembers only the last write of a session, so each write in flight needs a session of its own. */
@@ -68,7 +68,10 @@ final class Router {
 
     /** Gives the session back after a reply. After a timeout, the write may still be in flight, so the session is dropped. */
     private CompletableFuture<String> write(WriteId id, Command command) {
-        return deliver(new Request(id, command)).thenApply(reply -> {
+        return deliver(new Request(id, command)).handle((reply, failure) -> {
+            if (failure != null) {
+                return OUTCOME_UNKNOWN;
+            }
             if (!reply.equals(Sessions.EXPIRED)) {
                 idleSessionsOf(command.partition()).add(id.next());
             }
@@ -83,19 +86,19 @@ final class Router {
     private CompletableFuture<String> deliver(Request request) {
         int partition = request.command().partition();
         List<Node> nodes = ring.nodesOf(partition);
-        Node first = nodes.contains(self) ? self : lastResponders.getOrDefault(partition, nodes.get(0));
+        Node first = lastResponders.getOrDefault(partition, nodes.contains(self) ? self : nodes.get(0));
         CompletableFuture<String> reply = new CompletableFuture<>();
         attempt(request, nodes, first, reply);
         return reply.orTimeout(timeout.toMillis(), MILLISECONDS);
     }
 
     /**
-     * An attempt fails if the library says TRY_AGAIN or UNKNOWN, or if the node is dead or slow. The router need not know
-     * whether the attempt has taken effect, because the next attempt has the same id.
+     * An attempt fails if the node is dead or slow, or if its replica knows no leader or no outcome. The router need not
+     * know whether the attempt has taken effect, because the next attempt has the same id.
      */
     private void attempt(Request request, List<Node> nodes, Node node, CompletableFuture<String> reply) {
         CompletableFuture<String> answer = network.send(node, request);
-        // Even a late answer counts. Otherwise a slow disk would fail every attempt.
+        // The answer counts even if the next attempt has begun. Otherwise a slow disk would fail every attempt.
         answer.thenAccept(text -> {
             lastResponders.put(request.command().partition(), node);
             reply.complete(text);

@@ -75,10 +75,10 @@ class CommandsTest {
     @CsvSource({
         "'', ERROR Ringlet knows only",
         "touch k 1, ERROR Ringlet knows only",
-        "get, CLIENT_ERROR write: get KEY",
-        "set k 0 0, CLIENT_ERROR write: set KEY",
-        "set k 0 0 -1, CLIENT_ERROR write: set KEY",
-        "delete k k, CLIENT_ERROR write: delete KEY",
+        "get, CLIENT_ERROR usage: get KEY",
+        "set k 0 0, CLIENT_ERROR usage: set KEY",
+        "set k 0 0 -1, CLIENT_ERROR usage: set KEY",
+        "delete k k, CLIENT_ERROR usage: delete KEY",
         "incr k -1, CLIENT_ERROR word 3 must be",
         "incr k 18446744073709551616, CLIENT_ERROR word 3 must be"
     })
@@ -90,7 +90,7 @@ class CommandsTest {
     @CsvSource({
         "set k 0 60 8, CLIENT_ERROR Ringlet has no expiry",
         "set k 4294967296 0 8, CLIENT_ERROR word 3 must be",
-        "cas k 0 0 8, CLIENT_ERROR write: cas KEY",
+        "cas k 0 0 8, CLIENT_ERROR usage: cas KEY",
         "prepend k 0 0 8, ERROR Ringlet knows only",
         "ms k 8, ERROR Ringlet knows only"
     })

@@ -144,12 +144,23 @@ class RetriesTest {
 
     @Test
     void withoutAnyReplyTheOutcomeOfAWriteIsUnknown() {
-        List<Node> nodes = LocalPartitions.NODES;
-        Router router =
-                new Router(new Ring(nodes), nodes.get(0), (node, request) -> LocalPartitions.lost(), Duration.ZERO);
+        Router router = impatientRouter((node, request) ->
+                request.command().equals(INCR) ? LocalPartitions.lost() : partitions.send(node, request));
 
         assertThat(router.execute(INCR).join()).isEqualTo(Router.OUTCOME_UNKNOWN);
+    }
+
+    @Test
+    void aWriteThatGetsNoSessionIsNeverSent() {
+        Router router = impatientRouter((node, request) -> LocalPartitions.lost());
+
+        assertThat(router.execute(INCR).join()).isEqualTo(Router.UNAVAILABLE);
         assertThat(router.execute(GET).join()).isEqualTo(Router.UNAVAILABLE);
+    }
+
+    private static Router impatientRouter(Router.Network network) {
+        List<Node> nodes = LocalPartitions.NODES;
+        return new Router(new Ring(nodes), nodes.get(0), network, Duration.ZERO);
     }
 
     private WriteId openSession() {
