@@ -29,10 +29,12 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs Ringlet as five processes, with only the JDK and ringleader-raft.jar. -Dringlet.seed repeats the faults of a run. */
+@Tag("long")
 class RingletIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final List<Integer> IDS = List.of(1, 2, 3, 4, 5);
