@@ -23,7 +23,7 @@ trap 'kill $pids 2>/dev/null || true; wait' EXIT
 trap 'exit 0' INT TERM
 for id in 1 2 3 4 5; do
     : >"$directory/$id.log"
-    set -- "${bin}java" -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$directory/classes" \
+    set -- "${bin}java" -Xmx256m -XX:+ExitOnOutOfMemoryError -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$directory/classes" \
         io.ringleader.lab.ringlet.Ringlet "$directory/cluster.txt" $id "$directory/$id"
     "$@" >>"$directory/$id.log" 2>&1 &
     pids="$pids $!"

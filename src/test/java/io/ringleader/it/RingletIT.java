@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.UUID;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -136,12 +137,12 @@ class RingletIT {
         assertThat(kill.find()).isTrue();
 
         try (SocketClient telnet = connect(1)) {
-            Await.untilPasses("node 1 counts", PATIENCE, () -> assertCounts(telnet));
+            requireCounting(telnet);
             ProcessHandle node5 =
                     ProcessHandle.of(Long.parseLong(kill.group(1))).orElseThrow();
             node5.destroyForcibly();
             Await.until("node 5 is dead", PATIENCE, () -> !Processes.isRunning(node5.pid()));
-            Await.untilPasses("node 1 still counts", PATIENCE, () -> assertCounts(telnet));
+            requireCounting(telnet);
         }
         assertPymemcacheWorks();
 
@@ -150,10 +151,16 @@ class RingletIT {
         assertThat(survivors).isNotEmpty().noneMatch(ProcessHandle::isAlive);
     }
 
-    /** On a busy machine, a request may time out. So the callers repeat this check. */
-    private static void assertCounts(SocketClient telnet) throws IOException {
-        assertThat(telnet.set("visits", "1")).isEqualTo("STORED");
-        assertThat(telnet.command("incr visits 1")).isEqualTo("2");
+    /** On a busy machine, a request may time out, and take effect later. So each attempt has a key of its own. */
+    private static void requireCounting(SocketClient telnet) {
+        List<String> answers = new ArrayList<>();
+        Await.until("node 1 answers", PATIENCE, () -> {
+            String key = "visits:" + UUID.randomUUID();
+            answers.clear();
+            answers.addAll(List.of(telnet.set(key, "1"), telnet.command("incr " + key + " 1")));
+            return answers.stream().noneMatch(answer -> answer.startsWith("SERVER_ERROR"));
+        });
+        assertThat(answers).containsExactly("STORED", "2");
     }
 
     private void assertPymemcacheWorks() throws IOException {

@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 /** Knows the grammar of memcached's commands. It checks the words of one line, and turns them into steps. */
 final class CommandLine {
     private static final int KEY_MAX_BYTES = 250;
+    private static final int KEYS_PER_GET_MAX = 256;
 
     private final List<String> words;
     private final String name;
@@ -68,6 +69,7 @@ final class CommandLine {
     /** Each key is a command of its own, because the keys may be in different partitions. */
     private List<Step> get(Verb verb) {
         require(words.size() > 1, "usage: " + name + " KEY...");
+        require(words.size() - 1 <= KEYS_PER_GET_MAX, "a " + name + " has at most " + KEYS_PER_GET_MAX + " keys");
         List<Step> steps = new ArrayList<>();
         for (int position = 1; position < words.size(); position++) {
             steps.addAll(execute(Command.of(verb, key(position))));

@@ -11,9 +11,9 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * Serves one client, one step at a time: the next step begins when the last reply is sent. So commands take effect in
- * the client's order, and a connection holds little more than one command and one reply. If a client sends faster than
- * that, or reads no replies, the connection stops reading, and TCP makes the client wait (backpressure).
+ * Serves one client, one step at a time: the next step begins when the last reply is sent. So acknowledged commands take
+ * effect in the client's order, and a connection holds little more than one command and one reply. If a client sends faster
+ * than that, or reads no replies, the connection stops reading, and TCP makes the client wait (backpressure).
  */
 final class Connection {
     private static final int READ_BYTES = 8 * 1024;

@@ -71,6 +71,12 @@ class CommandsTest {
         assertThat(node.talk(command + "get text\n")).matches("(CLIENT_)?ERROR .*\n");
     }
 
+    @Test
+    void aGetHasAtMost256Keys() throws IOException {
+        assertThat(node.talk("get" + " k".repeat(256) + "\nget" + " k".repeat(257) + "\n"))
+                .isEqualTo("END\nCLIENT_ERROR a get has at most 256 keys\n");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "'', ERROR Ringlet knows only",
