@@ -2,9 +2,9 @@ package io.ringleader.cli.admin;
 
 import io.ringleader.cli.admin.ClusterFacts.Follower;
 import io.ringleader.cli.admin.ClusterFacts.Partition;
+import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RepartitionState;
-import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.config.RingRecord;
 import io.ringleader.ring.Ring;

@@ -1,9 +1,9 @@
 package io.ringleader.cli.admin;
 
+import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
-import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.PlainWriter;
 import io.ringleader.cli.common.Subcommand;

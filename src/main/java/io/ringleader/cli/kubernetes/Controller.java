@@ -1,12 +1,12 @@
 package io.ringleader.cli.kubernetes;
 
 import io.ringleader.cli.client.Members;
+import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.cli.client.RingClient;
-import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.kubernetes.Observed.Pod;
 import io.ringleader.cli.kubernetes.Observed.StatefulSet;

@@ -1,7 +1,7 @@
 package io.ringleader.cli.kubernetes;
 
-import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodePoll;
+import io.ringleader.cli.client.NodeReport;
 import io.ringleader.config.RingRecord;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.ringleader.cli.repartition;
 
 import io.ringleader.cli.client.Members;
+import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.client.RepartitionState;
-import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.config.RepartitionOrder;
 import io.ringleader.config.RepartitionOrder.Step;

@@ -1,8 +1,8 @@
 package io.ringleader.cli.repartition;
 
+import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RepartitionState;
-import io.ringleader.cli.client.NodePoll;
 import io.ringleader.config.RingRecord;
 import io.ringleader.net.peer.Feature;
 import io.ringleader.recovery.Lineage;

@@ -68,7 +68,8 @@ class NodePollTest {
     void nobodyWaitsForAPartitionWithAReplicaThatIsDown() {
         NodeReport leader = replica(1, "leader", 3, 100, 99);
         leader.raft().put("0:lag_2", "1");
-        assertThat(NodePoll.of(List.of(leader, NodeReport.silent(2, "", "down"))).awaitsVoter())
+        assertThat(NodePoll.of(List.of(leader, NodeReport.silent(2, "", "down")))
+                        .awaitsVoter())
                 .isFalse();
     }
 

@@ -2,8 +2,8 @@ package io.ringleader.cli.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodePoll;
+import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.kubernetes.Observed.Machine;
 import io.ringleader.cli.kubernetes.Observed.Phase;
 import io.ringleader.cli.kubernetes.Observed.Pod;
@@ -352,7 +352,8 @@ final class World {
                         "v" + setVersion, wanted.checksum(), size, pods.size(), fileRevision, revision(), memoryBytes),
                 file,
                 pods.values().stream().filter(pod -> pod.node() <= size).toList(),
-                NodePoll.of(IntStream.rangeClosed(1, size).mapToObj(this::report).toList()),
+                NodePoll.of(
+                        IntStream.rangeClosed(1, size).mapToObj(this::report).toList()),
                 hasOtherZones);
     }
 

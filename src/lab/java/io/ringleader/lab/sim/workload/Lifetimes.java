@@ -165,7 +165,8 @@ final class Lifetimes extends PausingClients<SimCluster> {
                     && (!write.verb().needsItem() || answers.get(0).equals("STORED"));
             boolean isNameOver = write.verb() == Verb.ONCE && life.shortestMillis <= 0;
             boolean mayBeMistaken = isNameOver || exptime.number() > Integer.MAX_VALUE;
-            boolean isMistaken = !mayBeMistaken && answers.stream().anyMatch(answer -> answer.startsWith("CLIENT_ERROR"));
+            boolean isMistaken =
+                    !mayBeMistaken && answers.stream().anyMatch(answer -> answer.startsWith("CLIENT_ERROR"));
             if (write.frame() == Frame.ONE_REQUEST && (isMistaken || (isRefused && !mayBeOver))) {
                 throw cluster.failure("A transaction is refused without a reason: " + life + " has got " + answers);
             }
