@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * An operator who runs the real {@code repartition} in a storm. Faults hit the first commands, or the operator kills them. Then
- * the storm pauses, and repeating the command must finish the work. The clients continue all the time.
+ * the storm pauses, and repeating the command must finish the work. A {@link Rollback} follows. The clients continue all the time.
  */
 final class Repartitions {
     private static final int ONE_IN = 16;
@@ -68,6 +68,7 @@ final class Repartitions {
     void run(int factor) {
         RingRecord before = cluster.ring();
         target = new Closure(factor * before.partitions(), factor == 1 || random.nextInt(3) == 0);
+        Rollback rollback = new Rollback(scene);
         scene.disturbDuring("repartition", () -> {
             for (int times = pick(random, 0, 1, 1, 2, 3); times > 0; times--) {
                 runAmidFaults();
@@ -78,6 +79,9 @@ final class Repartitions {
             }
             finish();
             scene.operators().followRepartition();
+            if (before.partitioningMistake(cluster.ring()).isPresent()) {
+                rollBack(rollback);
+            }
         });
         faults.setPaused(false);
         if (cluster.ring().partitions() != target.partitions()) {
@@ -87,6 +91,13 @@ final class Repartitions {
         }
         if (cluster.ring().hasPartitionKeys() && !before.hasPartitionKeys()) {
             coverage.saw(Sight.PARTITION_KEYS_ADDED);
+        }
+    }
+
+    private void rollBack(Rollback rollback) {
+        if (rollback.run(random, node -> faults.strikeForEver(KILLED, List.of(node)))) {
+            coverage.saw(Sight.REVERTED_ACROSS_REPARTITION);
+            calmDown();
         }
     }
 

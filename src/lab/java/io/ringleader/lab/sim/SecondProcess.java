@@ -57,6 +57,13 @@ public final class SecondProcess {
         return new SecondProcess(cluster, id, disk, file, true);
     }
 
+    /** Starts the process with a copy of the disk, at the addresses of a node that is down. No checked client reaches it. */
+    static SecondProcess inPlaceOf(SimCluster cluster, int id, MemoryDisk disk, ClusterConfig file) {
+        SecondProcess second = withFile(cluster, id, disk.copy(cluster.world().random().nextLong()), file);
+        second.machine.process.refusesClients = true;
+        return second;
+    }
+
     private SecondProcess(SimCluster cluster, int id, MemoryDisk disk, ClusterConfig file, boolean mayHaveReplicas) {
         this.cluster = cluster;
         cluster.note("a second process starts as node " + id);

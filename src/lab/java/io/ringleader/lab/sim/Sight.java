@@ -77,6 +77,7 @@ public enum Sight {
     REPARTITIONED_AGAIN("repartition: a second one has finished"),
     REPARTITIONED_WITHOUT("repartition: one has finished without a node"),
     REPARTITION_INTERRUPTED("repartition: one was interrupted"),
+    REVERTED_ACROSS_REPARTITION("repartition: machines were reverted to their old partitions"),
     PARTITION_KEYS_ADDED("repartition: one has switched partition keys on"),
     KILL_MASKED_BY_PROXY("proxies: clients waited at most 500 ms while a node was killed or restarted"),
     KILL_IN_TRANSFER("proxies: clients waited at most 500 ms after a kill during a transfer of leadership"),
