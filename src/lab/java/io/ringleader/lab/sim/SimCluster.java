@@ -106,12 +106,16 @@ public class SimCluster implements Target {
 
     /** Starts the node. Returns false if it does not come up, for example because its disk is full. */
     public boolean start(int id) {
+        return start(id, machines.get(id).config);
+    }
+
+    boolean start(int id, ClusterConfig file) {
         note("start " + id);
         tracing.life(id, Phase.START, "");
         Machine machine = machines.get(id);
         world.setPowered(host(id), true);
         machine.clock.wake();
-        machine.configInForce = machine.config;
+        machine.configInForce = file;
         Map<Integer, Raft> before = machine.isSwitching() ? Map.of() : new TreeMap<>(machine.rafts);
         try {
             machine.hitsAtStart = machine.disk.faults().hits();
@@ -150,9 +154,9 @@ public class SimCluster implements Target {
     /** Reads the disk only if the cluster has cut partitions, because each read may use up a planned fault. */
     private ClusterConfig configAtStart(Machine machine) {
         if (repartitions() == 0 && !machine.isSwitching()) {
-            return machine.config;
+            return machine.configInForce;
         }
-        ClusterConfig config = NextCluster.configAtStart(machine.config, machine.disk);
+        ClusterConfig config = NextCluster.configAtStart(machine.configInForce, machine.disk);
         RingRecord found = NextCluster.ringAtStart(machine.disk.copy(0)).orElse(config.ringRecord());
         if (machine.isSwitching() && generations.stream().noneMatch(each -> each.hasPartitionsOf(found))) {
             generations.add(newest().next(found));

@@ -1,10 +1,11 @@
 package io.ringleader.lab.sim;
 
+import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.node.Environment;
 import java.util.Optional;
 
-/** Closes a simulated node at the end of a repartition, and starts it again. */
+/** Closes a simulated node at the end of a repartition, and starts it again. Like a real node, it does not read its file again. */
 record SimRestart(SimCluster cluster, Machine machine) implements Environment.Restart {
     @Override
     public void begin() {
@@ -12,8 +13,9 @@ record SimRestart(SimCluster cluster, Machine machine) implements Environment.Re
         cluster.world().after(1, () -> {
             if (process.isAlive() && machine.leaving != process) {
                 machine.leaving = process;
+                ClusterConfig file = machine.node.fileForRestart(machine.configInForce);
                 cluster.endStop(machine.id);
-                cluster.start(machine.id);
+                cluster.start(machine.id, file);
             }
         });
     }

@@ -262,6 +262,11 @@ public final class NodeProcess implements AutoCloseable {
         return node.restartHeapBytes();
     }
 
+    /** See {@link Node#fileForRestart}. */
+    ClusterConfig fileForRestart(ClusterConfig file) {
+        return node.fileForRestart(file);
+    }
+
     /** Replaces the users that may log in. Any thread may call this. */
     void setUsers(Map<String, String> passwords) {
         node.setUsers(passwords);

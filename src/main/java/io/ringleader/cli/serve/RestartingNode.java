@@ -20,10 +20,12 @@ import java.util.function.Consumer;
  * repartition needs no supervisor. Any thread may use this class.
  */
 public final class RestartingNode implements AutoCloseable {
-    private final ClusterConfig file;
     private final NodeConfig self;
     private final boolean isAlone;
     private final LoopFailureHandler onFailure;
+
+    /** Is not read again, because a half-edited file would stop the node during the outage. */
+    private ClusterConfig file;
 
     /** Null during a restart, so that the old items leave the heap before the new items are loaded. */
     private volatile NodeProcess running;
@@ -76,6 +78,7 @@ public final class RestartingNode implements AutoCloseable {
             return;
         }
         try {
+            file = running.fileForRestart(file);
             closeRunning();
             System.gc(); // cheap now, because the heap has hardly any live objects
             running = open();
