@@ -366,6 +366,20 @@ tests:
       - { eval_time: 90s, alertname: RingleaderProxyRefused, exp_alerts: [] }
       - { eval_time: 10m, alertname: RingleaderProxyDown, exp_alerts: [] }
       - { eval_time: 10m, alertname: RingleaderProxyRefused, exp_alerts: [] }
+  # The repartition of "planned" takes two minutes. The command for "left" was killed, and node a restarts meanwhile.
+  - interval: 15s
+    input_series:
+      - { series: 'ringleader_partitions_closed{job="planned", instance="a"}', values: "0 16x8 0x20" }
+      - { series: 'ringleader_partitions_closed{job="left", instance="a"}', values: "0 16x4 0 0 16x20" }
+      - { series: 'ringleader_partitions_closed{job="left", instance="b"}', values: "0 16x30" }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: RingleaderRepartitionUnfinished, exp_alerts: [] }
+      - eval_time: 3m30s
+        alertname: RingleaderRepartitionUnfinished
+        exp_alerts:
+          - exp_labels: { severity: critical, job: left }
+            exp_annotations:
+              summary: "Clients of left get errors, because a repartition is unfinished. Unless its command still runs, repeat it."
   # The first panels of the dashboard, while node b is down and then both nodes. The proxy p does not count as a node.
   - interval: 15s
     input_series:

@@ -16,6 +16,13 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Partition {{ $labels.partition }} of {{ $labels.job }} has no leader: its keys can be neither read nor written."
+      # Closed partitions keep their leaders, and their nodes stay ready. Most planned repartitions end before this alert fires.
+      - alert: RingleaderRepartitionUnfinished
+        expr: max by (job) (ringleader_partitions_closed) > 0
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: "Clients of {{ $labels.job }} get errors, because a repartition is unfinished. Unless its command still runs, repeat it."
       - alert: RingleaderNodeDown
         expr: up{job=~"ringleader.*"} == 0 unless on (job, instance) last_over_time(ringleader_proxy_build_info[1d]) or up == 0 and on (job, instance) last_over_time(ringleader_build_info[1d])
         for: 1m

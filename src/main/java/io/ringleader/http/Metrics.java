@@ -81,6 +81,10 @@ final class Metrics {
                 "moves_left_bytes",
                 "Size of these partitions: at most this much is still to be copied.",
                 facts.moves().leftBytes());
+        gauge(
+                "partitions_closed",
+                "Partitions of this node that serve no clients, because a repartition is unfinished.",
+                facts.closedPartitions());
         replicas(facts.replicas());
         return write(accept);
     }

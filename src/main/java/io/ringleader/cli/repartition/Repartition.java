@@ -14,7 +14,6 @@ import io.ringleader.loop.Reason;
 import io.ringleader.store.command.Closure;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +45,20 @@ public final class Repartition {
      * @param missed the running nodes that have no new replicas, because a command went on without them
      */
     public record Outcome(RingRecord ring, Set<Integer> missed) {}
+
+    /** A node's answer to {@link Step#CHECK}. The hash covers the ring and the settings. */
+    private record Checked(long revision, String hash, long ringVersion) {
+        static Checked of(List<String> words) {
+            return new Checked(Long.parseLong(words.get(0)), words.get(1), Long.parseLong(words.get(2)));
+        }
+    }
+
+    /** A node's answer to {@link Step#DRAIN}. */
+    private record Drained(long lastCas, boolean doKeysStay) {
+        static Drained of(List<String> words) {
+            return new Drained(Long.parseLong(words.get(0)), Boolean.parseBoolean(words.get(1)));
+        }
+    }
 
     private final Members members;
     private final Outside outside;
@@ -106,14 +119,16 @@ public final class Repartition {
     }
 
     private void check() throws InterruptedException {
-        Set<List<String>> records =
-                Set.copyOf(order(Step.CHECK, wanted, 0, nodes).values());
-        List<String> record = records.iterator().next();
-        if (records.size() > 1 || Long.parseLong(record.get(2)) != plan.ring().version()) {
+        List<Checked> answers = order(Step.CHECK, wanted, 0, nodes).values().stream()
+                .map(Checked::of)
+                .distinct()
+                .toList();
+        Checked checked = answers.get(0);
+        if (answers.size() > 1 || checked.ringVersion() != plan.ring().version()) {
             throw new CommandFailedException(
                     "the ring or the settings are changing. Wait until \"ringleader apply\" has finished.");
         }
-        checkedRevision = Long.parseLong(record.get(0));
+        checkedRevision = checked.revision();
     }
 
     /**
@@ -154,12 +169,11 @@ public final class Repartition {
     /** Returns the id of the next cluster. */
     private long cut(Closure decided) throws InterruptedException {
         progress.accept("Waiting for the last transactions");
-        Collection<List<String>> drained = order(Step.DRAIN, decided, 0, nodes).values();
-        long lastCas = drained.stream()
-                .mapToLong(words -> Long.parseLong(words.get(0)))
-                .max()
-                .orElseThrow();
-        boolean doKeysStay = drained.stream().allMatch(words -> words.get(1).equals("true"));
+        List<Drained> drained = order(Step.DRAIN, decided, 0, nodes).values().stream()
+                .map(Drained::of)
+                .toList();
+        long lastCas = drained.stream().mapToLong(Drained::lastCas).max().orElseThrow();
+        boolean doKeysStay = drained.stream().allMatch(Drained::doKeysStay);
         if (!doKeysStay) {
             progress.accept("A key with braces has arrived after the check, so partition keys stay off");
         }

@@ -44,20 +44,25 @@ public final class RepartitionCommand extends Subcommand {
 
     @Override
     public Integer call() throws ConfigException, InterruptedException {
+        Outage outage = new Outage(out(), err());
         Repartition repartition = new Repartition(
                 cluster.members(),
                 cluster.secret(),
                 new Closure(partitions, wantsPartitionKeys),
                 without,
-                out()::println);
+                outage::print);
         RepartitionPlan plan = repartition.plan();
         if (plan.stage() == RepartitionPlan.Stage.OPEN) {
             announce(plan);
             if (!isConfirmed) {
-                requireYes("Begin the outage?", "nothing has changed");
-                plan = repartition.plan(); // the operator may have thought for minutes
+                requireYes("Begin the outage? You cannot cancel it.", "nothing has changed");
             }
+            outage.handleSignals();
+            plan = isConfirmed ? plan : repartition.plan(); // the operator may have thought for minutes
+            outage.begin();
         } else if (plan.stage() != RepartitionPlan.Stage.DONE) {
+            outage.begin();
+            outage.handleSignals();
             out().println("An earlier repartition is unfinished. This command finishes it.");
         }
         Repartition.Outcome outcome;
@@ -67,6 +72,7 @@ public final class RepartitionCommand extends Subcommand {
             throw new CommandFailedException(e.getMessage()
                     + " Then repeat this command. No item is lost, but clients may get errors until then.");
         }
+        outage.end();
         report(outcome, plan.stage());
         if (!plan.isReachedBy(outcome.ring())) {
             throw new CommandFailedException(

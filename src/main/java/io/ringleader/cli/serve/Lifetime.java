@@ -1,5 +1,6 @@
 package io.ringleader.cli.serve;
 
+import io.ringleader.cli.common.Signals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

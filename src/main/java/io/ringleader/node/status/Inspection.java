@@ -160,6 +160,10 @@ public final class Inspection {
                 transactions(stores),
                 facts.moves(),
                 facts.replicas(),
-                parts.proxies().getAsInt());
+                parts.proxies().getAsInt(),
+                (int) facts.replicas().stream()
+                        .filter(replica ->
+                                stores.state(replica.partition()).closure().isPresent())
+                        .count());
     }
 }

@@ -30,6 +30,7 @@ import java.util.Optional;
  * @param moves the partitions that this node leads and that still have to move to other nodes
  * @param replicas this node's replicas, by partition
  * @param proxies how many proxies have a link to this node
+ * @param closedPartitions how many of this node's replicas an unfinished repartition has closed to clients
  */
 public record NodeFacts(
         int node,
@@ -52,7 +53,8 @@ public record NodeFacts(
         Transactions transactions,
         Moves moves,
         List<ReplicaFacts> replicas,
-        int proxies) {
+        int proxies,
+        int closedPartitions) {
 
     public NodeFacts withQueues(List<Queue> all) {
         return new NodeFacts(
@@ -76,7 +78,8 @@ public record NodeFacts(
                 transactions,
                 moves,
                 replicas,
-                proxies);
+                proxies,
+                closedPartitions);
     }
 
     /**

@@ -1,11 +1,11 @@
-package io.ringleader.cli.serve;
+package io.ringleader.cli.common;
 
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 
 /** What this process does when it gets a signal. */
-final class Signals {
+public final class Signals {
     private Signals() {}
 
     /**
@@ -15,7 +15,7 @@ final class Signals {
      *
      * @param name without SIG, for example {@code HUP}
      */
-    static void on(String name, Runnable reaction) {
+    public static void on(String name, Runnable reaction) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
