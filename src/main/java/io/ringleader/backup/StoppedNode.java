@@ -64,6 +64,8 @@ public final class StoppedNode implements Closeable {
      */
     private final boolean isFirst;
 
+    private final List<String> oldDirectories;
+
     private final NodeLoader.Seen seen;
     /** How far this node has seen the logs of the other nodes reach. */
     private final List<LogEnd> logEnds;
@@ -106,6 +108,7 @@ public final class StoppedNode implements Closeable {
             throw new IOException(
                     path + " is in the middle of a repartition. Start its node once, which finishes the switch");
         }
+        oldDirectories = new NextFiles(disk).oldDirectories();
         isFirst = FirstFormats.areIn(disk);
         seen = isFirst ? FirstFormats.inspect(disk) : NodeLoader.inspect(disk, upToDamage);
         logEnds = NodesFile.read(disk).logEnds();
@@ -281,6 +284,11 @@ public final class StoppedNode implements Closeable {
     /** Returns the replicas in the trash of this node, the newest first. */
     public List<TrashedReplica> trash() {
         return trash;
+    }
+
+    /** See {@link NextFiles#oldDirectories}. */
+    public List<String> oldDirectories() {
+        return oldDirectories;
     }
 
     /** Returns the time of the partition at the end of its log. The node must have a replica of the partition. */

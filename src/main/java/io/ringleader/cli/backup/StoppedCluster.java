@@ -41,6 +41,8 @@ public final class StoppedCluster {
     private final Opener opener;
     /** See {@link #missing}. */
     private final List<Integer> missing = new ArrayList<>();
+    /** The directories in which the nodes keep their files from before repartitions. */
+    private final List<Path> beforeRepartitions = new ArrayList<>();
 
     StoppedCluster(List<Path> directories) {
         this(directories, 0);
@@ -78,6 +80,7 @@ public final class StoppedCluster {
             for (Path directory : directories) {
                 StoppedNode node = opener.open(directory);
                 nodes.add(node);
+                node.oldDirectories().forEach(name -> beforeRepartitions.add(directory.resolve(name)));
                 node.damage().forEach(damage -> terminal.println(damage + " The backup does not use this copy."));
                 node.lostEnd()
                         .ifPresent(damage -> terminal.println(damage + " The backup uses the log up to the damage."));
@@ -119,7 +122,7 @@ public final class StoppedCluster {
         }
         String lack = beforeFlush == 0 ? "undamaged replica" : "log with that flush_all";
         if (missing.size() == partitions) {
-            throw new IOException("these directories have no " + lack + " of any partition; give those of more nodes");
+            throw new IOException("these directories have no " + lack + " of any partition; " + whereElse());
         }
         for (Moment moment : undecided) {
             PartitionStore store = moment.loader().load();
@@ -129,9 +132,19 @@ public final class StoppedCluster {
         progress.show(partitions + 1, partitions + 1, backup.items());
         backup.end();
         warn(terminal, "all items are missing", missing, lack + " of them");
-        String risk = beforeFlush == 0 ? "the last writes may be missing" : "there may have been a later flush_all";
+        String risk = beforeFlush == 0
+                ? "the last writes may be missing"
+                : "if these nodes were down during a flush_all, or have lost it from their trash, there may have"
+                        + " been a later flush_all";
         warn(terminal, risk, withoutMajority, "majority of undamaged voters");
         return backup.items();
+    }
+
+    private String whereElse() {
+        return beforeFlush == 0 || beforeRepartitions.isEmpty()
+                ? "give those of more nodes"
+                : "if the flush_all came before a repartition, give the old directories of that repartition: "
+                        + beforeRepartitions + ". Otherwise give the directories of more nodes";
     }
 
     /** Returns the node with the most up-to-date log, but avoids a replica that may have a history of its own. */

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * to which the client is connected. If this clock is wrong, the item expires too early or too late.
  *
  * <p>Each node sends a reading of its clock once a second. A reading that arrives late looks like a clock that is behind.
- * So the fastest of the recent readings decides about the clock, and slower readings show that this node lags.
+ * So the fastest of the recent readings decides about the clock, and slower readings show that this node lags. After a long
+ * lag, even the fastest recent reading is late. The node can then no longer tell the two causes apart, and names both.
  */
 public final class ClockDifferences {
     private static final Logger log = LoggerFactory.getLogger(ClockDifferences.class);
@@ -43,17 +44,25 @@ public final class ClockDifferences {
         long reportedNanos;
         int readingsLate;
         long nextLagWarningNanos = Long.MIN_VALUE;
+        /** Whether the fastest reading has grown too old during a lag, so that all recent readings may be late. */
+        boolean mayAllBeLate;
 
         /** Keeps the reading, and returns how much longer it has taken than the fastest recent reading. */
         long add(long wallMillis, long nowNanos) {
             if (wallMillis < lastWallMillis) {
-                offsetsMillis.clear(); // messages keep their order, so the clock was set back
+                forget(); // messages keep their order, so the clock was set back
             } else if (offsetsMillis.size() == READINGS_KEPT) {
-                offsetsMillis.removeFirst();
+                long oldest = offsetsMillis.removeFirst();
+                mayAllBeLate |= readingsLate >= READINGS_NEEDED && oldest > Collections.max(offsetsMillis);
             }
             lastWallMillis = wallMillis;
             offsetsMillis.add(wallMillis - nowNanos / Clock.NANOS_PER_MILLI);
             return Collections.max(offsetsMillis) - offsetsMillis.getLast();
+        }
+
+        void forget() {
+            offsetsMillis.clear();
+            mayAllBeLate = false;
         }
     }
 
@@ -72,13 +81,18 @@ public final class ClockDifferences {
         // Only a reading from the past counts as late. Suppose NTP slows down a clock that is ahead: that is no lag.
         long lateMillis = Math.min(other.add(wallMillis, nowNanos), Math.max(0, behindMillis));
         reportLag(node, other, lateMillis, nowNanos);
-        reportClock(node, other, lateMillis - behindMillis, nowNanos);
+        other.mayAllBeLate &= behindMillis >= WARN_MILLIS;
+        if (other.mayAllBeLate) {
+            reportLagOrClock(node, other, behindMillis, nowNanos);
+        } else {
+            reportClock(node, other, lateMillis - behindMillis, nowNanos);
+        }
     }
 
     /** Forgets the readings of the node, because its machine may return with another time. */
     void onProcessEnded(int node) {
         if (others.containsKey(node)) {
-            others.get(node).offsetsMillis.clear();
+            others.get(node).forget();
         }
     }
 
@@ -91,6 +105,17 @@ public final class ClockDifferences {
                             + " Check the load of both nodes, and the network between them.",
                     node,
                     seconds(lateMillis));
+        }
+    }
+
+    private static void reportLagOrClock(int node, Other other, long behindMillis, long nowNanos) {
+        if (nowNanos >= other.nextLagWarningNanos) {
+            other.nextLagWarningNanos = nowNanos + LOG_LAG_AGAIN_NANOS;
+            log.warn(
+                    "The messages of node {} still seem {} s old. This node lags if it is under load, or if the network"
+                            + " is slow. Otherwise check the clock synchronisation (NTP) of both nodes.",
+                    node,
+                    seconds(behindMillis));
         }
     }
 

@@ -16,6 +16,7 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
+import io.ringleader.node.repartition.StockedCluster;
 import io.ringleader.storage.DataDirectory;
 import io.ringleader.store.item.ItemRecord;
 import java.io.ByteArrayInputStream;
@@ -342,7 +343,25 @@ class StoppedClusterTest {
         emptyTrash(cluster.disk(1));
 
         assertThat(beforeFlush(cluster, 1, 1, 3).get("key0").value()).hasSize(3_000);
-        assertThat(warnings.toString()).contains("there may have been a later flush_all in partitions [0, 1]");
+        assertThat(warnings.toString())
+                .contains(
+                        "if these nodes were down during a flush_all, or have lost it from their trash",
+                        "there may have been a later flush_all in partitions [0, 1]");
+    }
+
+    @Test
+    void aFlushFromBeforeARepartitionIsInTheDirectoryThatTheErrorNames() throws Exception {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        send(cluster, "flush_all");
+        cluster.repartition();
+        Path directory = copy(cluster, 1);
+        Path old = directory.resolve("before-ring-2");
+        PrintWriter terminal = new PrintWriter(warnings);
+        assertThatThrownBy(
+                        () -> new StoppedCluster(List.of(directory), 1).backUp(new ByteArrayOutputStream(), terminal))
+                .hasMessageContaining(old.toString());
+        assertThat(new StoppedCluster(List.of(old), 1).backUp(new ByteArrayOutputStream(), terminal))
+                .isEqualTo(24);
     }
 
     @Test

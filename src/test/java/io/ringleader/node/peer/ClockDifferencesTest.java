@@ -31,6 +31,26 @@ class ClockDifferencesTest {
     }
 
     @Test
+    void aLongLagIsNotCalledAWrongClock() {
+        delayMessagesOfNode2();
+        cluster.runMillis(200_000);
+        assertThat(log.warnings())
+                .anyMatch(each -> each.contains("still seem 3.6 s old"))
+                .noneMatch(each -> each.contains("The clock of"));
+    }
+
+    @Test
+    void aWrongClockIsReportedAfterALongLag() {
+        delayMessagesOfNode2();
+        cluster.runMillis(200_000);
+        cluster.world().delayLink(SimCluster.host(2), SimCluster.host(1), 0);
+        cluster.runMillis(10_000);
+        log.clear();
+        cluster.skew(2, -3_600);
+        requireOnlyWarningsAboutClocks();
+    }
+
+    @Test
     void aClockThatIsSetBackIsNoLag() {
         cluster.skew(2, -3_600);
         requireOnlyWarningsAboutClocks();
