@@ -107,7 +107,7 @@ public final class NextFiles {
 
     /** Returns the manifest if the node can switch to this cluster, even after a power loss. */
     public Optional<Manifest> confirmReady(long clusterId) throws IOException {
-        Optional<Manifest> found = disk.exists(READY) ? read(READY) : Optional.empty();
+        Optional<Manifest> found = readReady();
         if (found.isEmpty() || found.get().cluster.clusterId() != clusterId) {
             return Optional.empty();
         }
@@ -118,6 +118,15 @@ public final class NextFiles {
         }
         disk.syncDirectory(DIRECTORY); // an earlier process may have ended before this sync
         return found;
+    }
+
+    /** Returns the id of the cluster for which the node has cut its replicas; 0 if there is none. */
+    public long readyClusterId() throws IOException {
+        return readReady().map(manifest -> manifest.cluster.clusterId()).orElse(0L);
+    }
+
+    private Optional<Manifest> readReady() throws IOException {
+        return disk.exists(READY) ? read(READY) : Optional.empty();
     }
 
     /** From now on, the node starts as a member of the next cluster. */

@@ -89,7 +89,8 @@ final class Rollback {
         }
         cluster.runUntil(() -> answers.size() == KEYS * reverted.size(), 2 * CONTACT_MILLIS, "the strays give up");
         if (answers.stream().anyMatch(answer -> answer.endsWith("END") || answer.equals("STORED"))) {
-            throw cluster.failure("Nodes " + reverted + " serve their partitions from before a repartition: " + answers);
+            throw cluster.failure(
+                    "Nodes " + reverted + " serve their partitions from before a repartition: " + answers);
         }
     }
 }

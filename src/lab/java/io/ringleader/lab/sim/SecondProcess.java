@@ -59,7 +59,8 @@ public final class SecondProcess {
 
     /** Starts the process with a copy of the disk, at the addresses of a node that is down. No checked client reaches it. */
     static SecondProcess inPlaceOf(SimCluster cluster, int id, MemoryDisk disk, ClusterConfig file) {
-        SecondProcess second = withFile(cluster, id, disk.copy(cluster.world().random().nextLong()), file);
+        SecondProcess second =
+                withFile(cluster, id, disk.copy(cluster.world().random().nextLong()), file);
         second.machine.process.refusesClients = true;
         return second;
     }

@@ -285,6 +285,7 @@ public final class ClusterReport {
         out.println(up + " of " + nodes.size() + " nodes are up");
         RepartitionAdvice repartition = new RepartitionAdvice(nodes);
         repartition.onUnfinished(fileName).ifPresent(out::println);
+        repartition.onMissed().ifPresent(out::println);
         out.println(share(partitions, partition -> partition.leader() > 0, " have a leader"));
         if (partitions.stream().anyMatch(partition -> partition.leader() > 0 && !partition.writable())) {
             out.println(share(partitions, Partition::writable, " can be written"));
@@ -324,7 +325,10 @@ public final class ClusterReport {
         if (!adviceForLostData.isEmpty()) {
             out.println(adviceForLostData);
         }
-        if (RepartitionState.nodesBehind(nodes).isEmpty()) { // otherwise the rest of the switch brings the leaders
+        if (ring == 0 && up > 0 && nodes.stream().allMatch(node -> replicas(node) == 0)) {
+            out.println("The nodes that answer are empty, and wait for their cluster. A new cluster begins when all its"
+                    + " nodes are up. If the cluster has had data, first check that these nodes have their disks");
+        } else if (RepartitionState.lateNodes(nodes).isEmpty()) { // otherwise the rest of the switch brings the leaders
             adviseOnLeaderless(out, fileName);
         }
         repartition.onOldFiles().ifPresent(out::println);
@@ -503,7 +507,7 @@ public final class ClusterReport {
         if (node.isReplaced()) {
             return "up, but another process is node " + node.id() + " now: stop this process";
         }
-        if (node.raft().keySet().stream().anyMatch(name -> name.endsWith(":reverted"))) {
+        if (node.isReverted()) {
             return "up, but reverted: it does not vote until it is filled again";
         }
         if (node.sendsClientsAway()) {

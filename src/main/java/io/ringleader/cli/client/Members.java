@@ -54,13 +54,19 @@ public record Members(Optional<String> name, List<NodeTarget> given, Optional<St
     }
 
     /**
-     * Asks the given nodes for their statistics.
+     * Asks the given nodes for their statistics. A node that is silent because it has missed a repartition counts as down.
      *
      * @throws CommandFailedException if they are not nodes of the one cluster that the user means
      */
     public List<NodeReport> askGiven() throws InterruptedException {
-        List<NodeReport> reports = NodeTarget.ask(given, login, TIMEOUT_MILLIS);
-        nameOf(reports);
+        List<NodeReport> answers = NodeTarget.ask(given, login, TIMEOUT_MILLIS);
+        nameOf(answers);
+        List<NodeReport> missed = RepartitionState.nodesThatMissed(answers);
+        List<NodeReport> reports = answers.stream()
+                .map(node -> node.isReverted() && missed.contains(node)
+                        ? NodeReport.silent(node.id(), node.address(), RepartitionState.MISSED)
+                        : node)
+                .toList();
         requireOneCluster(reports);
         return reports;
     }

@@ -202,6 +202,16 @@ public record NodeReport(
         return isUp() && general("accepting_conns", 1) == 0;
     }
 
+    /** Whether the node has a replica that must not vote, because its data is outdated. */
+    public boolean isReverted() {
+        return raft.keySet().stream().anyMatch(name -> name.endsWith(":reverted"));
+    }
+
+    /** Whether the node refuses processes that have missed its last recovery. */
+    boolean knowsFormerMembers() {
+        return recovery.keySet().stream().anyMatch(name -> name.startsWith("former_member_"));
+    }
+
     /** Whether another process with the same node id was started later. */
     public boolean isReplaced() {
         return general("replaced", 0) == 1;

@@ -10,6 +10,9 @@ import java.util.stream.IntStream;
 
 /** Reads from the reports of the nodes how far a repartition has come. */
 public final class RepartitionState {
+    /** Why a command leaves out the {@link #nodesThatMissed}. */
+    public static final String MISSED = "it has missed a repartition";
+
     private RepartitionState() {}
 
     /** Returns the repartition that the cluster must finish: the first closure of partition 0. */
@@ -43,6 +46,29 @@ public final class RepartitionState {
         return nodes.stream()
                 .filter(node -> nodes.stream().anyMatch(other -> precedes(node, other)))
                 .toList();
+    }
+
+    /**
+     * Returns the nodes behind that {@code repartition} cannot switch. Such a node has silenced its replicas, or has not noticed
+     * the repartition and serves. But if a serving node knows former members, it has the later recovery, and rightly serves.
+     */
+    public static List<NodeReport> nodesThatMissed(List<NodeReport> nodes) {
+        return nodesBehind(nodes).stream()
+                .filter(node -> node.isReverted() || (serves(node) && !node.knowsFormerMembers()))
+                .toList();
+    }
+
+    /** Returns the nodes behind that wait for their switch. */
+    public static List<NodeReport> lateNodes(List<NodeReport> nodes) {
+        return nodesBehind(nodes).stream()
+                .filter(node -> !node.isReverted() && !serves(node))
+                .toList();
+    }
+
+    private static boolean serves(NodeReport node) {
+        return anyClosure(List.of(node)).isEmpty()
+                && IntStream.range(0, (int) node.setting("partitions"))
+                        .anyMatch(partition -> hasLeader(List.of(node), partition));
     }
 
     private static boolean precedes(NodeReport old, NodeReport next) {

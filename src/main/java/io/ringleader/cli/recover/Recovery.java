@@ -3,8 +3,10 @@ package io.ringleader.cli.recover;
 import io.ringleader.cli.client.CasGap;
 import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeConnection;
+import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
+import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RecoveryOrder;
@@ -54,7 +56,7 @@ public final class Recovery {
         found.nodes().forEach(node -> targets.put(node.id(), node));
         for (int pauses = 0; ; pauses++) {
             SortedMap<Integer, String> absent = new TreeMap<>();
-            List<Survivor> survivors = askAll(absent);
+            List<Survivor> survivors = withoutOldPartitions(askAll(absent), absent);
             Optional<String> obstacle = obstacle(survivors, absent);
             if (obstacle.isEmpty()) {
                 return new RecoveryPlan(found.ring(), survivors, absent, false);
@@ -75,6 +77,18 @@ public final class Recovery {
             }
         }
         return survivors;
+    }
+
+    /** Moves the nodes that have missed a repartition to the absent nodes, because no partition can continue from them. */
+    private List<Survivor> withoutOldPartitions(List<Survivor> answered, Map<Integer, String> absent)
+            throws InterruptedException {
+        if (answered.stream().map(Survivor::clusterId).distinct().count() > 1) {
+            List<NodeReport> reports = NodeTarget.ask(List.copyOf(targets.values()), members.login(), ASK_MILLIS);
+            RepartitionState.nodesThatMissed(reports).forEach(node -> absent.put(node.id(), RepartitionState.MISSED));
+        }
+        return answered.stream()
+                .filter(node -> !absent.containsKey(node.node()))
+                .toList();
     }
 
     private Survivor ask(NodeTarget target) throws IOException {

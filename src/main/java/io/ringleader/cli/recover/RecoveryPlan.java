@@ -1,5 +1,6 @@
 package io.ringleader.cli.recover;
 
+import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.cli.recover.Survivor.Replica;
@@ -235,9 +236,12 @@ public final class RecoveryPlan {
         out.println();
         out.println("Lost writes may have been acknowledged. A transaction may be left with only some of its writes.");
         for (Map.Entry<Integer, String> node : absent.entrySet()) {
-            out.println("Node " + node.getKey() + " does not take part: " + node.getValue()
-                    + ". If it still has its data, start it first. Otherwise it "
-                    + (separates() ? "needs an empty directory" : "gives up all its replicas") + " when it returns.");
+            String advice = node.getValue().equals(RepartitionState.MISSED)
+                    ? "Stop it, keep its directory, and start it with an empty directory."
+                    : "If it still has its data, start it first. Otherwise it "
+                            + (separates() ? "needs an empty directory" : "gives up all its replicas")
+                            + " when it returns.";
+            out.println("Node " + node.getKey() + " does not take part: " + node.getValue() + ". " + advice);
         }
     }
 

@@ -133,6 +133,13 @@ public final class AddressBook {
         return known.isEmpty() ? tried : known.get((known.indexOf(tried) + 1) % known.size());
     }
 
+    /** Returns whether the book has only other addresses for the node. Rings count first, because a copy may be in the book. */
+    boolean expectsElsewhere(int node, InetSocketAddress address) {
+        Entry entry = entries.get(node);
+        List<InetSocketAddress> known = ofRings.getOrDefault(node, entry == null ? List.of() : List.of(entry.address));
+        return !known.isEmpty() && known.stream().map(AddressBook::text).noneMatch(text(address)::equals);
+    }
+
     /**
      * Remembers the address that a ring names for the node. If the incarnation of the node's newest process is unknown,
      * the node's entry changes to this address. Otherwise the entry keeps the address that the newest process has sent.

@@ -2,6 +2,7 @@ package io.ringleader.net.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringleader.recovery.Lineage;
 import io.ringleader.recovery.RecoveryId;
 import java.net.InetSocketAddress;
 import java.nio.BufferUnderflowException;
@@ -185,11 +186,17 @@ final class Handshake {
      * Send these bytes, if there are any, and close the connection.
      *
      * @param formerMember the address of the peer, if it is one of the {@link FormerMembers}
+     * @param relative what the peer has said, if a repartition is the reason for the refusal
      */
-    record Refused(Problem problem, String reason, byte[] bytes, Optional<InetSocketAddress> formerMember)
+    record Refused(
+            Problem problem,
+            String reason,
+            byte[] bytes,
+            Optional<InetSocketAddress> formerMember,
+            Optional<Relative> relative)
             implements Outcome {
         Refused(Problem problem, String reason, byte[] bytes) {
-            this(problem, reason, bytes, Optional.empty());
+            this(problem, reason, bytes, Optional.empty(), Optional.empty());
         }
     }
 
@@ -554,21 +561,31 @@ final class Handshake {
         }
         long ownId = self.clusterId().getAsLong();
         if (clusterId != 0 && ownId != 0 && clusterId != ownId) {
-            return refuse(
-                    Problem.CLUSTER,
-                    "node " + peer + " at " + AddressBook.text(address) + " belongs to another cluster ("
-                            + Long.toHexString(clusterId) + ") than node " + self.nodeId() + " at "
-                            + AddressBook.text(self.address()) + " (" + Long.toHexString(ownId)
-                            + "), although both have the same name. Correct the addresses in the configuration. Or"
-                            + " stop the node that has the wrong data directory, and give it the right one or an"
-                            + " empty one",
-                    formerMember);
+            return refuseCluster(new Relative(peer, address, clusterId, recovery, logEnds, agreement), formerMember);
         }
         String differences = differences(self.agreement().get(), agreement);
         if (!differences.isEmpty()) {
             return refuse(Problem.AGREEMENT, "settings that must be the same on all nodes differ: " + differences);
         }
         return new Done(peer, version, ids, incarnation, newestHere, address, clusterId, recovery);
+    }
+
+    /** A related dialler gets WELCOME, and refuses it. A REFUSAL has no MAC, so it could not prove the repartition. */
+    private Refused refuseCluster(Relative other, Optional<InetSocketAddress> formerMember) {
+        long ownId = self.clusterId().getAsLong();
+        String reason = "node " + peer + " at " + AddressBook.text(other.address()) + " belongs to another cluster ("
+                + Long.toHexString(other.clusterId()) + ") than node " + self.nodeId() + " at "
+                + AddressBook.text(self.address()) + " (" + Long.toHexString(ownId) + ")";
+        if (Lineage.areRelated(other.clusterId(), ownId)) {
+            String advice = ", because only one of them has finished a repartition. If this lasts, see"
+                    + " \"ringleader status\"";
+            return new Refused(Problem.CLUSTER, reason + advice, welcome(), formerMember, Optional.of(other));
+        }
+        return refuse(
+                Problem.CLUSTER,
+                reason + ", although both have the same name. Correct the addresses in the configuration. Or stop the"
+                        + " node that has the wrong data directory, and give it the right one or an empty one",
+                formerMember);
     }
 
     private static List<LogEnd> readLogEnds(ByteBuffer in) {
@@ -661,7 +678,7 @@ final class Handshake {
         byte[] text = reason.getBytes(UTF_8);
         byte[] body = Arrays.copyOf(text, Math.min(text.length, BODY_MAX_BYTES));
         return new Refused(
-                problem, reason, message(TYPE_REFUSAL, body.length).put(body).array(), formerMember);
+                problem, reason, message(TYPE_REFUSAL, body.length).put(body).array(), formerMember, Optional.empty());
     }
 
     /** Encodes the agreement as {@code u16 count | (u8 length, key, u16 length, value)*}, sorted by key. */

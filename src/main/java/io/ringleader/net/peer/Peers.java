@@ -180,6 +180,11 @@ public final class Peers {
         /** Called in a handshake, before any frame, if the other node knows a later {@link Identity#recovery}. */
         default void onRecovery(int node, long clusterId, RecoveryId recovery) {}
 
+        /** Called when this node has refused a relative that is no copy. Returns whether this node has the older state. */
+        default boolean onRelative(Relative relative) {
+            return false;
+        }
+
         /** Called when this node has refused a process that has the directory of the node's connected process. */
         default void onSuspectedClone(int node, long process) {}
     }
@@ -560,7 +565,14 @@ public final class Peers {
 
     void refused(PeerConnection connection, Handshake.Refused refused) {
         strangers.remove(connection);
-        refused.formerMember().ifPresent(address -> formerMembers.onRefused(connection.peer(), address, nowNanos()));
+        boolean isBehind = refused.relative()
+                .filter(admission::isGenuine)
+                .map(handler::onRelative)
+                .orElse(false);
+        if (!isBehind) {
+            refused.formerMember()
+                    .ifPresent(address -> formerMembers.onRefused(connection.peer(), address, nowNanos()));
+        }
         Peer peer = peers.get(connection.peer());
         boolean isOlder = refused.problem() == Handshake.Problem.OLDER_VERSION;
         if (isOlder || refused.problem() == Handshake.Problem.RENUMBERED) {

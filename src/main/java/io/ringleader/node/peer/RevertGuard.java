@@ -5,11 +5,13 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.RingRecord;
+import io.ringleader.config.Schema;
 import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.net.peer.LogEnd;
+import io.ringleader.net.peer.Relative;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
@@ -43,7 +45,8 @@ import org.slf4j.LoggerFactory;
  *   <li>An operator lets the partition continue from this replica, see {@link RecoverySteps}.
  * </ul>
  *
- * <p>A node that has missed a recovery is treated in the same way.
+ * <p>A node that has missed a recovery or a repartition is treated in the same way. After a repartition, no leader has the
+ * old partitions, so the node stays silent until an operator gives it an empty directory.
  *
  * <p>Only the raft loop uses this class.
  */
@@ -66,6 +69,7 @@ public final class RevertGuard {
     /** Whether {@link #startRing} is the ring of the reverted state. An earlier process may have adopted a newer ring. */
     private boolean hasNoticedFirst;
 
+    private boolean hasMissedRepartition;
     private Set<Integer> lastAwaited = Set.of();
 
     public RevertGuard(ClusterEntry entry, LogPositions history, PeerDirectory directory, Loop loop, Clock clock) {
@@ -124,6 +128,43 @@ public final class RevertGuard {
         }
     }
 
+    /**
+     * Returns whether the relative has a later state of the cluster than this directory. New partitions alone do not prove
+     * this. Suppose node 1 has switched to them and died, and the other nodes were then recovered with the old partitions: node
+     * 1 has missed the recovery. Each recovery gives the log a new id, so node 1 does not know this node's log.
+     */
+    boolean isBehind(Relative relative, RaftHost replicas) {
+        boolean hasSeenLostState = relative.logEnds().stream().anyMatch(this::lacks);
+        boolean isRepartitioned =
+                entry.ring().isCoarserThan(relative.agreement().getOrDefault(Schema.PARTITIONS.key(), ""));
+        boolean hasMissedRecovery = entry.recovery().inForce().isAfter(relative.recovery())
+                && relative.logEnds().stream().noneMatch(logEnd -> logEnd.log() == entry.logId())
+                && !isSilent(replicas); // a revert gives the log a new id, too
+        return entry.isEntered() && (hasSeenLostState || (isRepartitioned && !hasMissedRecovery));
+    }
+
+    /** Called for each handshake with a node that has later partitions. Returns whether this call has silenced a replica. */
+    boolean onMissedRepartition(int node, RaftHost replicas) {
+        if (!hasMissedRepartition) {
+            hasMissedRepartition = true;
+            Marks.reached("a node notices that it has missed a repartition");
+            log.error(
+                    "THE CLUSTER WAS REPARTITIONED WITHOUT THIS NODE, says node {}. This node was absent, or its machine"
+                            + " was reverted to a snapshot. Its replicas are outdated, and neither vote nor answer clients."
+                            + " See \"A node has missed a repartition\" in docs/rare-procedures.md.",
+                    node);
+        }
+        if (isSilent(replicas)) {
+            return false;
+        }
+        revertAll(replicas);
+        return true;
+    }
+
+    private static boolean isSilent(RaftHost replicas) {
+        return replicas.groups().stream().allMatch(PartitionGroup::isReverted);
+    }
+
     private void revertAll(RaftHost replicas) {
         Map<Integer, Long> reverted = new TreeMap<>();
         if (!entry.isEntered()) {
@@ -154,7 +195,9 @@ public final class RevertGuard {
     private void poll(RaftHost replicas) {
         isPolling = replicas.groups().stream().anyMatch(PartitionGroup::isReverted);
         if (isPolling) {
-            continueOnlyReplicas(replicas);
+            if (!hasMissedRepartition) {
+                continueOnlyReplicas(replicas);
+            }
             loop.schedule(QUIET_NANOS / 3, () -> poll(replicas));
         }
     }

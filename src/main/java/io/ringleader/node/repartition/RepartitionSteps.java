@@ -143,6 +143,7 @@ record RepartitionSteps(ClusterConfig config, int self, Environment env, Cluster
             survey.requireHeap(env.restart(), false); // clients may have added items since the check
             NextFiles.Manifest manifest = next.manifest(self, entry.version().get());
             files.markReady(manifest);
+            entry.onCut(next.id());
             job.succeed(describe(manifest));
         });
     }

@@ -44,6 +44,37 @@ class RepartitionAdviceTest {
     }
 
     @Test
+    void revertedNodesAreNamedAndGetNoRepartition() throws InterruptedException {
+        Runnable revert = cluster.snapshot(2, 3);
+        cluster.repartition();
+        revert.run();
+        assertThat(status(false))
+                .contains("Nodes [2, 3] HAVE MISSED A REPARTITION, and serve nothing", "ringleader recover")
+                .doesNotContain(COMMAND);
+    }
+
+    @Test
+    void revertedNodesThatHaveNotNoticedAreNotCalledSilent() throws InterruptedException {
+        Runnable revert = cluster.snapshot(2, 3);
+        cluster.repartition();
+        cluster.isolate(1);
+        revert.run();
+        assertThat(status(false))
+                .contains("Nodes [2, 3] HAVE MISSED A REPARTITION, and MAY SERVE OLD DATA")
+                .doesNotContain("serve nothing");
+    }
+
+    @Test
+    void closedPartitionsAreCountedUntilTheRepartitionHasFinished() throws InterruptedException {
+        assertThat(cluster.facts(2).closedPartitions()).isZero();
+        cluster.repartitionUntil(StockedCluster.CUT);
+        assertThat(cluster.facts(2).closedPartitions()).isEqualTo(4);
+        assertThat(cluster.facts(2).trouble()).isEmpty();
+        cluster.repartition();
+        assertThat(cluster.facts(2).closedPartitions()).isZero();
+    }
+
+    @Test
     void theOldFilesAreNamedWhenAllNodesHaveSwitched() throws InterruptedException {
         cluster.repartition();
         assertThat(status(true))

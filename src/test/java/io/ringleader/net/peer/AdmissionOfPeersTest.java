@@ -131,14 +131,15 @@ class AdmissionOfPeersTest {
 
     @Test
     void aNodeOfAnotherClusterWithTheSameNameIsRefusedAndStaysInItsOwnCluster() throws IOException {
-        Process stranger = new Process(2, "staging", 1, 0xbb);
+        Process stranger = new Process(2, "staging", 1, 0xbb_0000_0000L);
         world.runMillis(10_000);
         assertThat(one.losses).isZero();
         assertThat(stranger.peers.isReplaced()).isFalse();
         assertThat(refusals.warnings())
                 .hasSize(2)
-                .allMatch(line -> line.contains(
-                        "node 2 at staging:7000 belongs to another cluster (bb) than node 1 at node1:7000 (aa)"));
+                .allMatch(
+                        line -> line.contains(
+                                "node 2 at staging:7000 belongs to another cluster (bb00000000) than node 1 at node1:7000 (aa)"));
     }
 
     @Test

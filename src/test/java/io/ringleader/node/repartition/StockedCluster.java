@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringleader.cli.client.Members;
 import io.ringleader.cli.repartition.Repartition;
 import io.ringleader.config.Schema;
+import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -78,6 +80,17 @@ public final class StockedCluster extends OneThreadCluster {
             throw new Terminal.Killed();
         });
         assertThatThrownBy(() -> repartition()).isInstanceOf(Terminal.Killed.class);
+    }
+
+    /** Takes snapshots of these machines. Returns the task that reverts the machines, and starts their nodes. */
+    public Runnable snapshot(int... nodes) {
+        Map<Integer, MemoryDisk> disks = new TreeMap<>();
+        IntStream.of(nodes).forEach(node -> disks.put(node, disk(node).copy(node)));
+        return () -> {
+            disks.keySet().forEach(this::crash);
+            disks.forEach(this::replaceDisk);
+            disks.keySet().forEach(this::start);
+        };
     }
 
     /** Returns a key that partition keys would move from partition 0 to partition 1. */

@@ -1,0 +1,191 @@
+package io.ringleader.node.repartition;
+
+import static io.ringleader.node.repartition.StockedCluster.CLOSE;
+import static io.ringleader.node.repartition.StockedCluster.SWITCH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.cli.client.Members;
+import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.recover.Recovery;
+import io.ringleader.cli.recover.RecoveryPlan;
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.SecondProcess;
+import io.ringleader.lab.sim.SimProxy;
+import io.ringleader.lab.sim.Terminal;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.store.command.Closure;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Nodes with the partitions from before a repartition fall silent, and no other nodes do. */
+class MissedRepartitionTest {
+    private StockedCluster cluster = new StockedCluster(3, 3);
+
+    private void requireSilence(int... nodes) {
+        cluster.runMillis(4_000);
+        for (int node : nodes) {
+            List<String> commands = IntStream.range(0, 8)
+                    .mapToObj(i -> i % 2 == 0 ? "get key" + i : TextClient.set("key" + i, 0, "fork"))
+                    .toList();
+            for (String command : commands) {
+                assertThat(cluster.client(node).ask(command)).startsWith("SERVER_ERROR");
+            }
+        }
+    }
+
+    private boolean isReverted(int node) {
+        return cluster.stats(node, "stats raft").keySet().stream().anyMatch(name -> name.endsWith(":reverted"));
+    }
+
+    private void recover(ClusterConfig file) throws InterruptedException {
+        cluster.runMillis(2_000);
+        Recovery recovery = new Recovery(file, new Terminal(cluster, 60_000));
+        RecoveryPlan plan = recovery.plan();
+        recovery.carryOut(plan);
+        cluster.runMillis(2_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 8, false", "3, 4, true", "1, 8, false"})
+    void revertedNodesServeNothing(int replicas, int partitions, boolean addsKeys) throws InterruptedException {
+        cluster = new StockedCluster(3, replicas);
+        Runnable revert = cluster.snapshot(2, 3);
+        cluster.repartition(new Closure(partitions, addsKeys));
+        revert.run();
+        requireSilence(2, 3);
+        assertThat(isReverted(1)).isFalse();
+    }
+
+    /** The late key keeps partition keys off, so only the ids and the logs differ. */
+    @Test
+    void revertedNodesServeNothingAfterARepartitionThatChangedNoPartition() throws InterruptedException {
+        String key = cluster.strayKey();
+        Runnable revert = cluster.snapshot(2, 3);
+        cluster.before(CLOSE, () -> cluster.set(1, key, "late"));
+        assertThat(cluster.repartition(new Closure(4, true)).ring().hasPartitionKeys())
+                .isFalse();
+        revert.run();
+        requireSilence(2, 3);
+        assertThat(isReverted(1)).isFalse();
+    }
+
+    @Test
+    void aNodeThatJoinedAfterTheSnapshotsSilencesThem() throws InterruptedException {
+        Runnable revert = cluster.snapshot(1, 2, 3);
+        cluster.apply(3, 1, 2, 3, 4);
+        cluster.awaitPlacement();
+        cluster.repartition();
+        revert.run();
+        requireSilence(1, 2, 3);
+    }
+
+    @Test
+    void revertedNodesStaySilentWithoutTheNewerNode() throws InterruptedException {
+        revertTwoNodes();
+        cluster.nodes().forEach(cluster::crash);
+        List.of(2, 3).forEach(cluster::start);
+        requireSilence(2, 3);
+    }
+
+    private void revertTwoNodes() throws InterruptedException {
+        Runnable revert = cluster.snapshot(2, 3);
+        cluster.repartition();
+        cluster.set(1, "newer", "kept");
+        cluster.awaitEqualReplicas();
+        revert.run();
+        cluster.runMillis(2_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theClusterContinuesFromTheOnlyNewerNode(boolean areEmptiedFirst) throws InterruptedException {
+        revertTwoNodes();
+        if (areEmptiedFirst) {
+            List.of(2, 3).forEach(cluster::replace);
+        }
+        recover(cluster.file(cluster.ring()));
+        if (!areEmptiedFirst) {
+            List.of(2, 3).forEach(cluster::replace);
+        }
+        cluster.requireHealth(8);
+        assertThat(new SimProxy(cluster, 1).awaitReady().client().ask("get newer"))
+                .contains("kept");
+    }
+
+    @Test
+    void theOldPartitionsCanBeRecoveredIfTheNewerNodeIsLostAndItsReturnDoesNoHarm() throws InterruptedException {
+        ClusterConfig oldFile = cluster.config();
+        revertTwoNodes();
+        cluster.crash(1);
+        recover(oldFile);
+        cluster.start(1);
+        cluster.runMillis(4_000);
+        cluster.requireService(cluster.client(2));
+        assertThat(cluster.stats(2, "stats recovery")).containsKey("former_member_1");
+    }
+
+    @Test
+    void anEarlierRecoveryDoesNotHideTheRepartition() throws InterruptedException {
+        List.of(2, 3).forEach(cluster::replace);
+        recover(cluster.config());
+        cluster.awaitPlacement();
+        revertTwoNodes();
+        requireSilence(2, 3);
+        assertThat(cluster.stats(2, "stats recovery")).doesNotContainKey("former_member_1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLateNodeIsNotSilenced(boolean restarts) throws InterruptedException {
+        cluster.repartitionUntil(SWITCH);
+        cluster.repartition(1);
+        if (restarts) {
+            cluster.crash(1);
+            cluster.start(1);
+        }
+        cluster.runMillis(4_000);
+        assertThat(isReverted(1)).isFalse();
+        assertThat(cluster.repartition().missed()).isEmpty();
+        cluster.requireHealth(8);
+    }
+
+    @Test
+    void toolsLeaveOutANodeThatHasMissedTheRepartition() throws InterruptedException {
+        Runnable revert = cluster.snapshot(1);
+        cluster.repartition();
+        revert.run();
+        cluster.runMillis(2_000);
+        Members members = Members.of(cluster.file(cluster.ring()), new Terminal(cluster, 60_000));
+        assertThat(members.askGiven()).extracting(NodeReport::isUp).containsExactly(false, true, true);
+    }
+
+    /**
+     * A twin of the cluster, with the same seed, has the same id and the same secret. It stands for the copies on which an
+     * operator has rehearsed. One copy then starts with the addresses of the real nodes in its file.
+     */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void aRehearsedCopyDoesNotSilenceTheRealNodes(boolean hasOwnAddress, boolean isOriginalUp)
+            throws InterruptedException {
+        StockedCluster copies = new StockedCluster(3, 3);
+        assertThat(copies.stats(1, "stats settings").get("cluster_id"))
+                .isEqualTo(cluster.stats(1, "stats settings").get("cluster_id"));
+        RingRecord rehearsed = copies.repartition().ring();
+        copies.kill(3);
+        MemoryDisk disk = copies.disk(3).copy(1);
+        if (!isOriginalUp) {
+            cluster.kill(3);
+        }
+        ClusterConfig file = hasOwnAddress ? SecondProcess.wrongFile(cluster, 3) : cluster.config();
+        SecondProcess.withFile(cluster, 3, disk, file.following(rehearsed));
+        cluster.runMillis(4_000);
+        assertThat(List.of(1, 2)).noneMatch(this::isReverted);
+        cluster.requireService(cluster.client(1));
+    }
+}
