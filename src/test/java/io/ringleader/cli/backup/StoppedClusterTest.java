@@ -354,11 +354,12 @@ class StoppedClusterTest {
         StockedCluster cluster = new StockedCluster(3, 3);
         send(cluster, "flush_all");
         cluster.repartition();
-        Path directory = copy(cluster, 1);
-        Path old = directory.resolve("before-ring-2");
+        Path node = copy(cluster, 1);
+        Path old = node.resolve("before-ring-2");
+        Files.copy(node.resolve("identity"), old.resolve("identity")); // simulated nodes lack this file
         PrintWriter terminal = new PrintWriter(warnings);
         assertThatThrownBy(
-                        () -> new StoppedCluster(List.of(directory), 1).backUp(new ByteArrayOutputStream(), terminal))
+                        () -> new StoppedCluster(List.of(node), 1).backUp(new ByteArrayOutputStream(), terminal))
                 .hasMessageContaining(old.toString());
         assertThat(new StoppedCluster(List.of(old), 1).backUp(new ByteArrayOutputStream(), terminal))
                 .isEqualTo(24);
