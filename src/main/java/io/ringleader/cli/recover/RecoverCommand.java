@@ -49,7 +49,7 @@ public final class RecoverCommand extends Subcommand {
                         "The cluster serves again. Until \"ringleader status\" says that all replicas are in step, some data has"
                                 + " only one copy.");
         if (!plan.absentNodes().isEmpty()) {
-            String directory = plan.separates() ? "an empty directory" : "any directory";
+            String directory = plan.needsEmptyDirectories() ? "an empty directory" : "any directory";
             out().println("Start nodes " + plan.absentNodes() + ", with " + directory
                     + ", or remove them from the ring.");
         }

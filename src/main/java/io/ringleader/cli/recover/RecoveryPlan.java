@@ -168,6 +168,11 @@ public final class RecoveryPlan {
         return absent.keySet();
     }
 
+    /** Returns whether the cluster would refuse the directory of an absent node. */
+    boolean needsEmptyDirectories() {
+        return separates() || absent.containsValue(RepartitionState.MISSED);
+    }
+
     /** Returns the highest term or recovery that any running node knows. */
     long highestTerm() {
         return Stream.concat(
