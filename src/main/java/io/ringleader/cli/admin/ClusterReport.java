@@ -325,7 +325,9 @@ public final class ClusterReport {
         if (!adviceForLostData.isEmpty()) {
             out.println(adviceForLostData);
         }
-        if (ring == 0 && up > 0 && nodes.stream().allMatch(node -> node.replicas().isEmpty())) {
+        if (ring == 0
+                && up > 0
+                && nodes.stream().allMatch(node -> node.replicas().isEmpty())) {
             out.println("The nodes that answer are empty, and wait for their cluster. A new cluster begins when all its"
                     + " nodes are up. If the cluster has had data, first check that these nodes have their disks");
         } else if (RepartitionState.lateNodes(nodes).isEmpty()) { // otherwise the rest of the switch brings the leaders

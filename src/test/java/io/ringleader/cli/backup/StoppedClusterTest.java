@@ -358,8 +358,7 @@ class StoppedClusterTest {
         Path old = node.resolve("before-ring-2");
         Files.copy(node.resolve("identity"), old.resolve("identity")); // simulated nodes lack this file
         PrintWriter terminal = new PrintWriter(warnings);
-        assertThatThrownBy(
-                        () -> new StoppedCluster(List.of(node), 1).backUp(new ByteArrayOutputStream(), terminal))
+        assertThatThrownBy(() -> new StoppedCluster(List.of(node), 1).backUp(new ByteArrayOutputStream(), terminal))
                 .hasMessageContaining(old.toString());
         assertThat(new StoppedCluster(List.of(old), 1).backUp(new ByteArrayOutputStream(), terminal))
                 .isEqualTo(24);
