@@ -133,9 +133,9 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** A node of its own would end its process. Here, only the node stops, and {@link #close} fails the test. */
     private void failed(int node, String loop, Throwable cause) {
-        log.error("The {} loop of node {} failed, so the node stops.", loop, node, cause);
         failure.compareAndSet(null, new IOException("The " + loop + " loop of node " + node + " failed.", cause));
         threads.start(() -> stop(node)); // a loop cannot wait for its own end
+        log.error("The {} loop of node {} failed, so the node stops.", loop, node, cause); // last, because it may fail
     }
 
     private void awaitLeaders() throws IOException {

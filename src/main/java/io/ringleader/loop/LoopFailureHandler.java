@@ -6,6 +6,9 @@ package io.ringleader.loop;
  */
 @FunctionalInterface
 public interface LoopFailureHandler {
-    /** Called once, on the thread of the loop that failed, after its last task. */
+    /**
+     * Called once, on the thread of the loop that failed, after its last task. The loop logs nothing, because logging may
+     * fail, too. So the handler must log the cause, and must stop the node even if logging fails.
+     */
     void onLoopFailure(String loopName, Throwable cause);
 }

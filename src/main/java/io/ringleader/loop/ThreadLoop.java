@@ -2,8 +2,6 @@ package io.ringleader.loop;
 
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@link Loop} that is one thread and parks when there is nothing to do.
@@ -13,8 +11,6 @@ import org.slf4j.LoggerFactory;
  * ends at once and notifies the failure handler. Tasks that are submitted after the end are dropped.
  */
 public final class ThreadLoop implements Loop, AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(ThreadLoop.class);
-
     private final String name;
     private final LoopFailureHandler failureHandler;
     private final Thread thread;
@@ -90,7 +86,7 @@ public final class ThreadLoop implements Loop, AutoCloseable {
                 park();
             }
         } catch (Throwable cause) { // whatever it is, the state of this loop can no longer be trusted
-            report(name, cause, failureHandler);
+            failureHandler.onLoopFailure(name, cause);
         }
     }
 
@@ -106,15 +102,5 @@ public final class ThreadLoop implements Loop, AutoCloseable {
         }
         // Clears the interrupt flag, because a thread with this flag could never park again. No task uses interrupts.
         Thread.interrupted();
-    }
-
-    /** Logs that a loop has failed and notifies its failure handler. */
-    public static void report(String loopName, Throwable cause, LoopFailureHandler failureHandler) {
-        log.error("The loop {} has stopped: a task threw an exception.", loopName, cause);
-        try {
-            failureHandler.onLoopFailure(loopName, cause);
-        } catch (RuntimeException e) {
-            log.error("The failure handler of the loop {} failed as well.", loopName, e);
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.ringleader.cli.serve;
 
 import io.ringleader.cli.common.Signals;
+import io.ringleader.loop.LoopFailureHandler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.ToIntBiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,8 +77,31 @@ final class Lifetime {
 
     /** Writes the rest of the log, and ends the process without finishing any command. */
     static void halt(int exitCode) {
-        LogOutput.finish();
-        Runtime.getRuntime().halt(exitCode);
+        try {
+            LogOutput.finish();
+        } finally {
+            Runtime.getRuntime().halt(exitCode);
+        }
+    }
+
+    /**
+     * Returns a handler that ends the process, even if the report fails, too. For example, Java can load no further class after
+     * somebody has overwritten the jar.
+     *
+     * @param report logs the name of the loop and the cause, and returns the exit code
+     */
+    static LoopFailureHandler haltingAfter(ToIntBiFunction<String, Throwable> report) {
+        return (loop, cause) -> {
+            int exitCode = NodeProcess.EXIT_LOOP_FAILED;
+            try {
+                exitCode = report.applyAsInt(loop, cause);
+            } catch (RuntimeException | Error e) {
+                System.out.println("The " + loop + " loop failed, so this process stops at once: " + cause
+                        + ". Logging failed, too: " + e);
+            } finally {
+                halt(exitCode);
+            }
+        };
     }
 
     private void readUsers(Server running) {

@@ -66,10 +66,7 @@ final class ProxyProcess {
         host = options.listen().first().filter(HostPort::isWildcard).isPresent() ? hostName() : Optional.empty();
         Limits limits = options.largestLimits();
         long commandMillis = Schema.COMMAND.fallback();
-        loop = new SelectorLoop("proxy", (name, cause) -> {
-            log.error("The loop failed, so this proxy stops at once.", cause);
-            Lifetime.halt(NodeProcess.EXIT_LOOP_FAILED);
-        });
+        loop = new SelectorLoop("proxy", Lifetime.haltingAfter((name, cause) -> reportFailure(cause)));
         clientNetwork = new TcpNetwork(
                 loop,
                 NetworkLimits.forClients(limits, commandMillis, descriptors.connectionsBeyondClients()),
@@ -145,6 +142,12 @@ final class ProxyProcess {
         SortedMap<String, String> facts = ProcessFacts.read(clientNetwork.stats());
         host.ifPresent(name -> facts.put("host", name));
         return facts;
+    }
+
+    /** Returns the exit code. */
+    private static int reportFailure(Throwable cause) {
+        log.error("The loop failed, so this proxy stops at once.", cause);
+        return NodeProcess.EXIT_LOOP_FAILED;
     }
 
     private static void exit(String reason) {

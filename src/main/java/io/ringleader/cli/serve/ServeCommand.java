@@ -158,7 +158,7 @@ public final class ServeCommand extends Subcommand {
                     config.withNode(listening),
                     listening,
                     file == null,
-                    (loop, cause) -> stopAtOnce(config, self, loop, cause));
+                    Lifetime.haltingAfter((loop, cause) -> reportFailure(config, self, loop, cause)));
             noteHeap(config, self, noted, opened);
             opened.start();
             lifetime.onServing(opened::setUsers, opened::stop);
@@ -230,23 +230,24 @@ public final class ServeCommand extends Subcommand {
         return NextCluster.ringAtStart(new FileDisk(data));
     }
 
-    private static void stopAtOnce(ClusterConfig config, NodeConfig self, String loop, Throwable cause) {
+    /** Returns the exit code. */
+    private static int reportFailure(ClusterConfig config, NodeConfig self, String loop, Throwable cause) {
         if (cause instanceof RestartingNode.Failed) {
             log().error(
                             "Node {} cannot start with its new partitions. {} Its next start continues the repartition.",
                             self.id(),
                             cause.getMessage());
-            Lifetime.halt(1);
+            return 1;
         }
         if (cause instanceof ItemHeap.TooSmall tooSmall) {
             log().error("Node {} cannot go on. {}", self.id(), Resources.describe(tooSmall, config, self));
-            Lifetime.halt(1);
+            return 1;
         }
         log().error(
                         "The {} loop failed. This node stops at once, because it must not acknowledge anything wrong.",
                         loop,
                         cause);
-        Lifetime.halt(NodeProcess.EXIT_LOOP_FAILED);
+        return NodeProcess.EXIT_LOOP_FAILED;
     }
 
     /**

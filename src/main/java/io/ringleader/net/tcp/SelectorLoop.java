@@ -3,7 +3,6 @@ package io.ringleader.net.tcp;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopFailureHandler;
 import io.ringleader.loop.TaskQueue;
-import io.ringleader.loop.ThreadLoop;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
@@ -183,10 +182,11 @@ public final class SelectorLoop implements Loop, AutoCloseable {
             try {
                 closeAllQuietly();
             } finally {
-                ThreadLoop.report(name, cause, failureHandler);
+                failureHandler.onLoopFailure(name, cause);
             }
+        } finally {
+            ended.countDown();
         }
-        ended.countDown();
     }
 
     /** Runs one turn on the calling thread, without waiting. So a test decides in which order several loops run. */
