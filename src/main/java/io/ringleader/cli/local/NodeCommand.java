@@ -1,5 +1,6 @@
 package io.ringleader.cli.local;
 
+import io.ringleader.cli.serve.Launch;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class NodeCommand {
                 command.add(flag);
             }
         }
-        command.addAll(heapFlags(flags, Runtime.getRuntime().maxMemory() >> 20, nodes));
+        command.addAll(heapFlags(flags, sharedHeapMiB(), nodes));
         command.add("-cp");
         command.add(System.getProperty("java.class.path"));
         command.add(MAIN);
@@ -67,7 +68,7 @@ final class NodeCommand {
     /** Returns a line for a shell that runs the node with the same heap, in any directory. */
     static String byHand(Path configFile, int nodes, int id, String... options) {
         List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
-        long heapMiB = Runtime.getRuntime().maxMemory() >> 20;
+        long heapMiB = sharedHeapMiB();
         String heap = heapFlags(flags, heapMiB, nodes).stream().findFirst().orElse("-Xmx" + heapMiB + "m");
         return "RINGLEADER_JAVA_OPTS=" + heap + " " + quoted(System.getenv().getOrDefault(LAUNCHER, "ringleader"))
                 + " serve --config "
@@ -75,11 +76,15 @@ final class NodeCommand {
                 + (id + " " + String.join(" ", options)).strip();
     }
 
+    static long sharedHeapMiB() {
+        return Long.getLong(Launch.SHARED_HEAP, Runtime.getRuntime().maxMemory() >> 20);
+    }
+
     private static String quoted(String word) {
         return word.matches("[\\w/.+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
-    /** @param heapMaxMiB how large the heap of {@code ringleader local} may become */
+    /** @param heapMaxMiB the heap that the nodes share */
     static List<String> heapFlags(List<String> flags, long heapMaxMiB, int nodes) {
         if (flags.stream().anyMatch(flag -> flag.startsWith("-Xmx") || flag.startsWith("-XX:MaxHeapSize="))) {
             return List.of();

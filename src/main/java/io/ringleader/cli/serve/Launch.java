@@ -21,10 +21,18 @@ import picocli.CommandLine;
  * Decides what Java cannot change once it runs: the heap and the user of a node. {@code bin/ringleader} runs this class
  * first, with the same arguments. If this class fails, no node starts.
  *
- * @param javaFlags the flags of the user for Java
+ * @param javaFlags the flags of Java, in the order in which Java has read them
  * @param javaHeapBytes the heap that Java has chosen with these flags
  */
 public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes) {
+    /** This system property tells {@code ringleader local} how many MiB of heap its nodes share. */
+    public static final String SHARED_HEAP = "ringleader.sharedHeapMiB";
+
+    private static final String PERCENTAGE = "-XX:MaxRAMPercentage=";
+    /** bin/ringleader passes this flag. */
+    private static final String USUAL_PERCENTAGE = PERCENTAGE + 60;
+    /** However low the percentage is, Java takes about this heap, or half of a smaller memory. */
+    private static final long PERCENTAGE_MIN_BYTES = 128 * MIB;
     /** Without full transactions, a process with {@code -m} may take this much more than one and a half times {@code -m}. */
     private static final long SIZED_EXTRA_BYTES = 200 * MIB;
     /** In the small pages of a small node, values of 50 KB take two fifths more than their size, but at most this much. */
@@ -41,9 +49,7 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
 
     /** Prints the choice in two lines. The scripts of earlier releases read them, too. */
     public static void main(String[] args) {
-        List<String> flags =
-                new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        flags.remove("-XX:MaxRAMPercentage=60"); // of bin/ringleader
+        List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
         Launch launch = new Launch(Machine.real(), flags, Runtime.getRuntime().maxMemory());
         Choice choice = launch.choose(MemcachedFlags.asServe(args));
         System.out.print(choice.heapFlags + "\n" + choice.user + "\n");
@@ -55,11 +61,14 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
         Optional<SingleNode> single = serves ? single(args) : Optional.empty();
         List<String> flags = new ArrayList<>();
         long heapBytes = javaHeapBytes;
-        if (machine.isKnown() && (!serves || has("-XX:MaxRAMPercentage=")) && !hasHeapSize()) {
-            // "ringleader local" divides the heap among its nodes, but only without -Xmx.
-            flags.add("-XX:MaxRAM=" + machine.memoryBytes());
-            heapBytes = Math.min(javaHeapBytes, machine.usualHeapBytes());
-        } else if (serves && !hasHeapSize() && !has("-XX:MaxRAMPercentage=")) {
+        if (!hasHeapSize() && !serves) {
+            // No -Xmx, because "ringleader local" would pass it on to each node.
+            heapBytes = heapBytesByPercentage();
+            return new Choice(initialHeapFlag(heapBytes) + " -D" + SHARED_HEAP + "=" + heapBytes / MIB, "");
+        } else if (!hasHeapSize() && hasOwnPercentage()) {
+            heapBytes = heapBytesByPercentage();
+            flags.add("-Xmx" + heapBytes / MIB + "m");
+        } else if (!hasHeapSize()) {
             Optional<Long> wantedBytes = single.flatMap(Launch::wantedHeapBytes);
             long roomBytes = wantedBytes.isPresent() ? machine.largestHeapBytes() : machine.usualHeapBytes();
             heapBytes = Math.max(leastHeapBytes(), Math.min(wantedBytes.orElse(javaHeapBytes), roomBytes));
@@ -68,12 +77,33 @@ public record Launch(Machine machine, List<String> javaFlags, long javaHeapBytes
                 flags.add((heapBytes >= wantedBytes.get() ? Sizing.FULL : Sizing.LIMITED).javaFlag());
             }
         }
-        flags.add(heapBytes < STEADY_HEAP_BYTES ? "-Xms8m" : "-Xms" + STEADY_HEAP_BYTES / MIB + "m");
+        flags.add(initialHeapFlag(heapBytes));
         return new Choice(
                 String.join(" ", flags),
                 single.filter(node -> !node.printsConfig)
                         .flatMap(node -> node.daemon.user())
                         .orElse(""));
+    }
+
+    private static String initialHeapFlag(long heapBytes) {
+        return heapBytes < STEADY_HEAP_BYTES ? "-Xms8m" : "-Xms" + STEADY_HEAP_BYTES / MIB + "m";
+    }
+
+    /** Returns the heap that Java would have chosen if it had seen the limit of the container. See {@link Machine#read}. */
+    private long heapBytesByPercentage() {
+        String last = javaFlags.stream()
+                .filter(flag -> flag.startsWith(PERCENTAGE))
+                .reduce(USUAL_PERCENTAGE, (earlier, later) -> later);
+        double share = Double.parseDouble(last.substring(PERCENTAGE.length())) / 100;
+        long leastBytes = Math.min(PERCENTAGE_MIN_BYTES, machine.memoryBytes() / 2);
+        long shareBytes = Math.max(leastBytes, (long) (machine.memoryBytes() * share));
+        return Math.max(leastHeapBytes(), Math.min(javaHeapBytes, shareBytes));
+    }
+
+    private boolean hasOwnPercentage() {
+        List<String> own = new ArrayList<>(javaFlags);
+        own.remove(USUAL_PERCENTAGE);
+        return own.stream().anyMatch(flag -> flag.startsWith(PERCENTAGE));
     }
 
     private long leastHeapBytes() {

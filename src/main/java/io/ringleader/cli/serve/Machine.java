@@ -87,10 +87,6 @@ record Machine(long memoryBytes) {
         }
     }
 
-    boolean isKnown() {
-        return memoryBytes != Long.MAX_VALUE;
-    }
-
     /** Returns the largest heap with which a process stays within this much resident memory; may be negative. */
     static long heapWithin(long processBytes) {
         return (long) ((processBytes - OUTSIDE_BYTES) * HEAP_SHARE);

@@ -3,6 +3,7 @@ package io.ringleader.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.cli.Main;
+import io.ringleader.cli.serve.Launch;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,16 @@ class NodeCommandTest {
         assertThat(NodeCommand.heapFlags(List.of("-Xms256m"), 600, 3))
                 .as("the initial heap is not larger than the maximum")
                 .containsExactly("-Xmx200m", "-Xms8m");
+    }
+
+    @Test
+    void theNodesShareTheHeapThatTheLauncherHasChosen() {
+        System.setProperty(Launch.SHARED_HEAP, "900");
+        try {
+            assertThat(NodeCommand.sharedHeapMiB()).isEqualTo(900);
+        } finally {
+            System.clearProperty(Launch.SHARED_HEAP);
+        }
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The heap that a node gets. */
@@ -89,6 +90,23 @@ class LaunchTest {
     @Test
     void aHeapOfTheUserWins() {
         assertThat(flags(LARGE_MIB, List.of("-Xmx2g"), "-m 64")).doesNotContain("-Xmx");
+    }
+
+    /** In these tests, Java has missed the limit of 1,000 MiB. */
+    @ParameterizedTest
+    @CsvSource({
+        "local, -XX:MaxRAMPercentage=60, -Xms256m -Dringleader.sharedHeapMiB=600",
+        "local, -XX:MaxRAMPercentage=60 -XX:MaxRAMPercentage=20, -Xms8m -Dringleader.sharedHeapMiB=200",
+        "local, -XX:MaxRAMPercentage=60 -Xmx300m, -Xms256m",
+        "serve, -XX:MaxRAMPercentage=60 -XX:MaxRAMPercentage=75.5, -Xmx755m -Xms256m",
+        "serve, -XX:MaxRAMPercentage=25 -XX:MaxRAMPercentage=60, -Xmx600m -Xms256m",
+        "serve, -XX:MaxRAMPercentage=60 -XX:MaxRAMPercentage=1, -Xmx128m -Xms8m",
+        "serve, -XX:MaxRAMPercentage=60 -XX:MaxRAMPercentage=20 -Xms300m, -Xmx300m -Xms256m"
+    })
+    void theLastPercentageAppliesToTheLimitOfTheContainer(String command, String javaFlags, String chosen) {
+        Launch launch = new Launch(new Machine(1_000 * MIB), List.of(javaFlags.split(" ")), LARGE_MIB * MIB);
+
+        assertThat(launch.choose(command).heapFlags()).isEqualTo(chosen);
     }
 
     @Test
