@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs {@code bin/ringleader} with a fake Java, which prints its arguments. Only questions about the heap go to the
@@ -104,12 +105,47 @@ class LauncherScriptTest {
     }
 
     @Test
+    void localNeedsNoFlagThatNewerJavasRemove() throws Exception {
+        assertThat(run(script, Map.of("JAVA_HOME", home), "local").output)
+                .contains("<-Dringleader.sharedHeapMiB=")
+                .doesNotContain("-XX:MaxRAM=", "-Xmx");
+    }
+
+    @Test
     void aProxyHasTheSerialCollectorUnlessTheUserChoosesOne() throws Exception {
         assertThat(run(script, Map.of("JAVA_HOME", home), "proxy").output)
                 .contains("<-XX:+UseSerialGC>")
                 .doesNotContain("-Xmx");
         assertThat(run(script, Map.of("JAVA_HOME", home, "RINGLEADER_JAVA_OPTS", "-XX:+UseG1GC"), "proxy").output)
                 .doesNotContain("Serial");
+    }
+
+    @Test
+    void aToolBeginsWithLittleMemoryAndKeepsItsLargestHeapAndBothCompilers() throws Exception {
+        assertThat(run(script, Map.of("JAVA_HOME", home), "backup", "--node", "a").output)
+                .contains("<-XX:+UseSerialGC>", "<-XX:InitialRAMPercentage=0>", "<-XX:MaxRAMPercentage=60>")
+                .doesNotContain("-Xmx", "TieredStopAtLevel");
+    }
+
+    @Test
+    void aToolThatLoadsStoppedNodesKeepsG1() throws Exception {
+        assertThat(run(script, Map.of("JAVA_HOME", home), "backup", "--data", "a").output)
+                .doesNotContain("Serial");
+    }
+
+    /** A backup may go to standard output, so Java must not even warn there. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"-Xms8m", "-Xmx16m", "-XX:MaxHeapFreeRatio=25", "-XX:+UseG1GC", "-XX:-UseG1GC -XX:+UseParallelGC"
+            })
+    void javaAcceptsTheFlagsOfAToolBesideTheFlagsOfTheUser(String own) throws Exception {
+        Map<String, String> variables =
+                Map.of("JAVA_HOME", System.getProperty("java.home"), "RINGLEADER_JAVA_OPTS", own + " --version");
+
+        Result result = run(script, variables, "backup");
+
+        assertThat(result.code).as(result.output).isZero();
+        assertThat(result.output).doesNotContainIgnoringCase("warning");
     }
 
     @Test
