@@ -24,6 +24,9 @@ final class Checks {
      */
     private static final long ELECTION_MILLIS_PER_MIB = 500;
 
+    /** The example in docs/operations.md. */
+    private static final String PUBLISHED_SECRET = "a long random string that all nodes share";
+
     private final ClusterConfig config;
     private final List<WrittenNode> nodes;
     private final Problems problems;
@@ -36,6 +39,11 @@ final class Checks {
 
     void run() {
         checkSecretsAndLogins();
+        checkUnpublished(
+                Schema.PEER_SECRET,
+                "Use the output of \"openssl rand -hex 32\". For a running cluster, see \"Changing the secret\" in"
+                        + " docs/rare-procedures.md.");
+        checkUnpublished(Schema.PREVIOUS_SECRET, "Delete this line when all nodes run with the new peer_secret.");
         checkRaised(Schema.CLIENT_BUFFERS);
         checkRaised(Schema.UNCOMMITTED);
         new CacheChecks(config.settings(), problems).run();
@@ -189,6 +197,16 @@ final class Checks {
                     Schema.ANY_CLIENTS.key(),
                     "Clients without a login may read and write all data.",
                     "Remove this line when unauthenticated_cmds in \"stats\" no longer grows.");
+        }
+    }
+
+    /** Only warns, so that a cluster with this secret still starts. */
+    private void checkUnpublished(Setting<String> secret, String remedy) {
+        if (config.settings().find(secret).filter(PUBLISHED_SECRET::equals).isPresent()) {
+            problems.warn(
+                    secret.key(),
+                    "The manual has published this secret, so anybody who can connect to a peer port can read and write all data.",
+                    remedy);
         }
     }
 

@@ -14,6 +14,7 @@ class DeployedFilesTest {
     private static final Path KUBERNETES = Path.of("deploy/kubernetes/ringleader.yaml");
     private static final Path SIDECAR = Path.of("deploy/kubernetes/sidecar.yaml");
     private static final Path COMPOSE = Path.of("deploy/compose/compose.yaml");
+    private static final Path OPERATIONS = Path.of("docs/operations.md");
 
     private static String found(Path file, String pattern) throws IOException {
         return Pattern.compile(pattern, Pattern.DOTALL)
@@ -37,6 +38,21 @@ class DeployedFilesTest {
 
         ClusterConfig config = ConfigFile.parse(text.replace("CHANGE ME", "0123456789abcdef"), KUBERNETES);
         assertThat(config.nodes()).hasSize(Integer.parseInt(found(KUBERNETES, "\n  replicas: (\\d+)")));
+    }
+
+    @Test
+    void theSecretOfTheManualGetsAWarning() throws Exception {
+        String text = found(OPERATIONS, "```toml\n(.*?)```");
+        assertThat(ConfigFile.parse(text, OPERATIONS).warnings())
+                .singleElement()
+                .asString()
+                .contains("cluster.peer_secret: The manual has published this secret", "openssl rand");
+
+        String changing = text.replace("peer_secret =", "peer_secret = \"0123456789abcdef\"\nprevious_peer_secret =");
+        assertThat(ConfigFile.parse(changing, OPERATIONS).warnings())
+                .singleElement()
+                .asString()
+                .contains("cluster.previous_peer_secret: The manual has published this secret", "Delete this line");
     }
 
     @Test
@@ -72,7 +88,6 @@ class DeployedFilesTest {
         assertThat(found(Path.of("deploy/Containerfile"), "VERSION=(\\S+)")).isEqualTo(version);
         assertThat(found(Path.of("deploy/Containerfile"), "-t ringleader:(\\S+)"))
                 .isEqualTo(version);
-        assertThat(found(Path.of("docs/operations.md"), "ringleader_([^_]+)_amd64.deb"))
-                .isEqualTo(version);
+        assertThat(found(OPERATIONS, "ringleader_([^_]+)_amd64.deb")).isEqualTo(version);
     }
 }
