@@ -55,7 +55,7 @@ echo 'ringleader: embedded-library zlib [usr/lib/ringleader/runtime/lib/*]' >"$d
 cp deploy/package/ringleader{,-proxy}.service "$deb/usr/lib/systemd/system/"
 # postinst copies these files to /etc. They are no conffiles: if a release changed a conffile that the operator has edited, dpkg would ask
 # what to do, and an upgrade without a terminal would stop half way.
-cp deploy/package/cluster.toml deploy/package/ringleader.default "$deb/usr/share/ringleader/"
+cp deploy/package/{cluster.toml,ringleader.default,needrestart.conf} "$deb/usr/share/ringleader/"
 # who builds the package maintains it: DEBEMAIL, as for Debian's own tools, or the author of the last commit
 maintainer=$(git log -1 --format='%an <%ae>' 2>/dev/null || echo "$(id -un) <$(id -un)@$(hostname -f)>")
 if [ -n "${DEBEMAIL:-}" ]; then

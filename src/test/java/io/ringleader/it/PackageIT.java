@@ -80,7 +80,10 @@ class PackageIT {
         dpkg(root, "--install", deb);
         assertThat(Files.getPosixFilePermissions(root.resolve(files.get(0)))).isEqualTo(chosen);
         assertThat(files).allSatisfy(file -> assertThat(root.resolve(file)).hasContent("edited"));
+        Path needrestart = root.resolve("etc/needrestart/conf.d/ringleader.conf");
+        assertThat(needrestart).hasSameTextualContentAs(Path.of("deploy/package/needrestart.conf"));
         requireEnabledUntilPurge(root);
+        assertThat(needrestart).doesNotExist();
         assertThat(files).allSatisfy(file -> assertThat(root.resolve(file)).doesNotExist());
     }
 
