@@ -3,6 +3,13 @@ from dataclasses import dataclass, field, replace
 
 
 @dataclass(frozen=True)
+class Load:
+    """The arguments of loads.py. A load needs root, and an engine that enforces the memory limit."""
+
+    arguments: str
+
+
+@dataclass(frozen=True)
 class Case:
     """One container. It must serve. Or it must refuse with the words `says`, and serve after the `change` of its command."""
 
@@ -17,7 +24,10 @@ class Case:
     login: str = ""  # user and password
     says: str = ""
     change: tuple[str, str] = ("", "")
-    tools: tuple[str, ...] = ()  # shell commands that must succeed in the container afterwards
+    tools: tuple[str | Load, ...] = ()  # loads, and shell commands in the container, that must succeed afterwards
+
+    def has_load(self) -> bool:
+        return any(isinstance(tool, Load) for tool in self.tools)
 
     def changed(self) -> "Case":
         return replace(self, command=self.command.replace(*self.change, 1), says="")
@@ -48,6 +58,34 @@ OWN = [
     Case("root with -u nobody", README + " -u nobody", user="0", tools=("grep 'Uid:.65534' /proc/1/status",)),
     Case("directory of root", "--data /srv", user="1000", says="--data", change=("/srv", "/tmp/data")),
     Case("read-only directory", "--data /srv", user="0", is_read_only=True, says="--data", change=("/srv", "/var/lib/ringleader")),
+]
+
+CACHE = "memcached -m 256 --cache-prefix pages: --flush-only-caches"
+# The kernel kills a node only now and then if a tool takes too much. So the test also limits the memory of the tool itself.
+SMALL_BACKUP = f"""ringleader backup {NODE} --out /var/lib/ringleader/backup &
+    most=$(while grep RssAnon /proc/$!/status; do sleep 0.2; done | sort -nk 2 | tail -n 1 | tr -dc 0-9)
+    wait $! && echo "The backup took $((most / 1024)) MiB of memory." && ((most < 90 * 1024))"""
+LIMITS = [
+    Case(
+        "limit: the README's cache is full, runs tools, and is killed",
+        f"sh -c '{CACHE} -P /tmp/first.pid; exec {CACHE}'",
+        memory_mib=700,
+        tools=(
+            Load("overfill 600"),
+            f"ringleader status {NODE}",
+            f"ringleader keys {NODE} --prefix session: | grep session:99",
+            SMALL_BACKUP,
+            "kill -9 $(</tmp/first.pid)",  # fails if the kernel has killed the node before
+            Load("sessions"),
+            Load("overfill 300"),
+        ),
+    ),
+    Case(
+        "limit: the proxy of deploy/compose has many clients with large values",
+        "proxy --cluster main --servers 127.0.0.1:11212",
+        memory_mib=256,
+        tools=(Load("large-values"),),
+    ),
 ]
 
 NEEDS_DATA = {"says": "--data", "change": ("memcached", "memcached --data /tmp/items")}

@@ -5,11 +5,13 @@ import os
 import shlex
 import signal
 import subprocess
-from collections.abc import Iterator
+import sys
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import IO
 
+import runc
 from cases import Case
 
 IMAGE = "localhost/ringleader-test"
@@ -20,6 +22,7 @@ BUILD = ["-t", IMAGE, "-f", "deploy/Containerfile", "target/package"]
 class Container:
     process: subprocess.Popen[bytes]
     enter: list[str]  # the words before a command that runs in the container
+    pid: Callable[[], int] | None = None  # of the first process, as the host sees it; None in a chroot
 
 
 def output(*command: str) -> str:
@@ -49,7 +52,9 @@ class Docker:
         name = output(self.program, "create", *options, IMAGE, *shlex.split(case.command))
         with subprocess.Popen([self.program, "start", "--attach", name], stdout=log, stderr=log) as process:
             try:
-                yield Container(process, [self.program, "exec", name])
+                yield Container(
+                    process, [self.program, "exec", name], lambda: int(output(self.program, "inspect", "--format={{.State.Pid}}", name))
+                )
             finally:
                 subprocess.run([self.program, "kill", name], capture_output=True)
                 process.wait()
@@ -59,7 +64,7 @@ class Docker:
 class Buildah:
     """Builds on stand-ins for the base images, and starts the image with unshare and chroot.
 
-    The node sees a memory limit, but nothing enforces the limit.
+    A case with a memory limit runs in runc. If runc cannot enforce limits here, the node only sees the limit.
     """
 
     def __init__(self, storage: Path) -> None:
@@ -70,6 +75,10 @@ class Buildah:
         subprocess.run([Path(__file__).with_name("stand-ins.sh"), self.storage], check=True)
         subprocess.run([*self.buildah, "build", "--pull-never", "--isolation=chroot", *BUILD], check=True)
         output(*self.buildah, "rmi", "--prune")
+        if runc.can_limit_memory():
+            subprocess.run(["src/lab/bin/install.sh", "runc"], check=True)
+        else:
+            print("Memory limits are not enforced, because the kernel has no control groups of version 1 for memory.", file=sys.stderr)
 
     @contextlib.contextmanager
     def start(self, case: Case, log: IO[str]) -> Iterator[Container]:
@@ -79,11 +88,25 @@ class Buildah:
         user = case.user + ":0" if case.user.isdigit() else case.user or image["User"]
         variables = image["Env"] + [f"{name}={value}" for name, value in case.env.items()]
         name = output(*self.buildah, "from", "--pull-never", IMAGE)
-        root = output(*self.buildah, "mount", name)
-        chroot = ["env", "-i", *variables, "chroot", f"--userspec={user}", root]
-        script = "; ".join([*self.preparation(case, list(image["Volumes"])), 'exec "$@"'])
-        unshare = ["unshare", "--net", "--mount", "--pid", "--fork", "sh", "-ec", script, root]
-        process = subprocess.Popen([*unshare, *chroot, *command], stdout=log, stderr=log, start_new_session=True)
+        try:
+            first = runc.Process(Path(output(*self.buildah, "mount", name)), user, variables, command, list(image["Volumes"]))
+            start = self.in_runc if case.memory_mib and runc.can_limit_memory() else self.in_chroot
+            with start(case, first, log) as container:
+                yield container
+        finally:
+            output(*self.buildah, "rm", name)
+
+    @contextlib.contextmanager
+    def in_runc(self, case: Case, first: runc.Process, log: IO[str]) -> Iterator[Container]:
+        with runc.Bundle(self.storage.parent, first, case.memory_mib, case.is_read_only) as bundle:
+            yield Container(bundle.start(log), bundle.command("exec"), bundle.pid)
+
+    @contextlib.contextmanager
+    def in_chroot(self, case: Case, first: runc.Process, log: IO[str]) -> Iterator[Container]:
+        chroot = ["env", "-i", *first.variables, "chroot", f"--userspec={first.user}", str(first.root)]
+        script = "; ".join([*self.preparation(case, first.volumes), 'exec "$@"'])
+        unshare = ["unshare", "--net", "--mount", "--pid", "--fork", "sh", "-ec", script, str(first.root)]
+        process = subprocess.Popen([*unshare, *chroot, *first.command], stdout=log, stderr=log, start_new_session=True)
         spaces = f"/proc/{process.pid}/ns"
         nsenter = ["nsenter", f"--net={spaces}/net", f"--mount={spaces}/mnt", f"--pid={spaces}/pid_for_children"]
         try:
@@ -92,7 +115,6 @@ class Buildah:
             if process.poll() is None:
                 os.killpg(process.pid, signal.SIGKILL)
             process.wait()
-            output(*self.buildah, "rm", name)
 
     @staticmethod
     def preparation(case: Case, volumes: list[str]) -> list[str]:

@@ -12,7 +12,8 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from cases import OWN, PUBLIC, Case  # noqa: E402
+import runc  # noqa: E402
+from cases import LIMITS, OWN, PUBLIC, Case, Load  # noqa: E402
 from engines import Buildah, Container, Docker  # noqa: E402
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -57,13 +58,26 @@ def await_start(container: Container, case: Case) -> bool:
     """Returns true when the container serves, and false when it has ended."""
     deadline = time.monotonic() + PATIENCE_SECONDS
     while container.process.poll() is None:
-        # Before its first line, the container may not have its own network yet.
-        if LOG.stat().st_size and serves(container, case.address, case.login):
+        # Before its first line, the container may not have its own network yet. A load waits for the service by itself.
+        if LOG.stat().st_size and (case.has_load() or serves(container, case.address, case.login)):
             return True
         if time.monotonic() > deadline:
             raise Wrong(f"it neither serves nor ends within {PATIENCE_SECONDS} s")
         time.sleep(1)
     return False
+
+
+def use(container: Container, tool: str | Load) -> None:
+    if isinstance(tool, Load):
+        assert container.pid, "main leaves out the loads if nothing enforces the limit"
+        if container.process.poll() is not None:
+            raise Wrong(f"it has ended with {container.process.returncode} before {tool}")
+        load = [sys.executable, "src/lab/container/loads.py", *tool.arguments.split()]
+        done = subprocess.run(["nsenter", f"--net=/proc/{container.pid()}/ns/net", *load], capture_output=True, text=True)
+    else:
+        done = execute(container, "bash", "-o", "pipefail", "-c", tool)
+    if done.returncode != 0:
+        raise Wrong(f"{tool}: {done.stdout}{done.stderr}")
 
 
 def check(engine: Docker | Buildah, case: Case) -> None:
@@ -77,23 +91,26 @@ def check(engine: Docker | Buildah, case: Case) -> None:
         elif case.login and serves(container, case.address, ""):
             raise Wrong("it serves without the password")
         for tool in case.tools:
-            done = execute(container, "bash", "-o", "pipefail", "-c", tool)
-            if done.returncode != 0:
-                raise Wrong(f"{tool}: {done.stdout}{done.stderr}")
+            use(container, tool)
     if case.says:
         check(engine, case.changed())
 
 
 def main() -> None:
     os.chdir(ROOT)
-    cases = [case for case in OWN + PUBLIC if re.search(os.environ.get("ONLY", ""), case.name)]
+    cases = [case for case in OWN + PUBLIC + LIMITS if re.search(os.environ.get("ONLY", ""), case.name)]
     if not cases:
         sys.exit("ONLY matches no name in src/lab/container/cases.py.")
     WORK.mkdir(parents=True, exist_ok=True)
     engine = choose_engine()
     engine.build()
-    wrong = 0
+    can_load = os.geteuid() == 0 and (isinstance(engine, Docker) or runc.can_limit_memory())
+    wrong = skipped = 0
     for case in cases:
+        if case.has_load() and not can_load:
+            skipped += 1
+            print(f"{case.name}: SKIPPED, because it needs root and an enforced memory limit", flush=True)
+            continue
         try:
             check(engine, case)
             result = f'says "{case.says}", and serves after the change' if case.says else "serves"
@@ -101,7 +118,7 @@ def main() -> None:
             wrong += 1
             result = f"WRONG: {reason}\n{LOG.read_text()}"
         print(f"{case.name}: {result}", flush=True)
-    print(f"{len(cases) - wrong} of {len(cases)} cases passed.")
+    print(f"{len(cases) - wrong - skipped} of {len(cases)} cases passed.")
     sys.exit(wrong > 0)
 
 
