@@ -209,6 +209,9 @@ test-clients: build ## Test client libraries while nodes are killed, paused and 
 test-container: package ## Build the image, and start it as people start memcached (ENGINE=docker, podman or buildah; ONLY=regex)
 	@ONLY=$(call typed,ONLY) src/lab/container/run.py
 
+test-machines: package ## Install, upgrade and use the Debian package under a real systemd, as root (CASES="install upgrade socket")
+	@src/lab/machines/run.sh $(CASES)
+
 test-kubernetes: package ## Change a cluster of the chart under a real control plane, as root (TOOL=kubectl, KILL=1: kill the controller, CASES="install five")
 	@src/lab/kubernetes/run.sh src/lab/kubernetes/cases.sh $(CASES)
 

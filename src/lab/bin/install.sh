@@ -21,6 +21,7 @@ for name; do
         etcd) has etcd || packages+=(etcd-server) ;;
         qemu) has qemu-system-x86_64 || packages+=(qemu-system-x86) ;;
         e2fsprogs) has /sbin/debugfs || packages+=(e2fsprogs) ;;
+        systemd-nspawn) has systemd-nspawn || packages+=(systemd-container) ;;
         *) has "$name" || packages+=("$name") ;;
     esac
 done
