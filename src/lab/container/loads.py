@@ -23,6 +23,10 @@ PIPELINE = 200
 CLIENTS = 300
 
 
+class Refused(OSError):
+    """The answer is a SERVER_ERROR."""
+
+
 class Client:
     def __init__(self) -> None:
         self.socket = socket.create_connection(("127.0.0.1", PORT), PATIENCE_SECONDS)
@@ -42,7 +46,8 @@ class Client:
 
     def expect(self, line: bytes) -> None:
         if (answer := self.answers.readline()) != line:
-            raise OSError(f"The answer is {answer!r} instead of {line!r}.")
+            kind = Refused if answer.startswith(b"SERVER_ERROR") else OSError
+            raise kind(f"The answer is {answer!r} instead of {line!r}.")
 
 
 def await_service() -> Client:
@@ -79,9 +84,15 @@ def large_values() -> None:
 
     def use(number: int) -> None:
         client, key = Client(), b"large:%d" % (number % 50)
-        for _ in range(2):
-            client.store({key: value})
-            client.require(key, value)
+        deadline = time.monotonic() + PATIENCE_SECONDS
+        while True:
+            try:
+                client.store({key: value})
+                client.require(key, value)
+                return
+            except Refused:  # this load may overload the node, but it must not end the proxy
+                if time.monotonic() > deadline:
+                    raise
 
     with tempfile.TemporaryDirectory(dir="target/container") as data:
         serve = ["bin/ringleader", "serve", "-l", "127.0.0.1", "-p", str(NODE_PORT), "-m", "512", "--allow-proxies", "--data", data]
