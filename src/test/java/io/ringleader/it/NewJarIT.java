@@ -81,7 +81,7 @@ class NewJarIT {
 
         assertThat(jars).allSatisfy(jar -> {
             assertThat(project.resolve(jar)).hasSize("old".length());
-            assertThat(target.resolve(jar)).size().isGreaterThan("old".length());
+            assertThat(Files.size(target.resolve(jar))).isGreaterThan("old".length());
         });
     }
 
