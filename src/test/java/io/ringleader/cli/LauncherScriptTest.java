@@ -136,7 +136,13 @@ class LauncherScriptTest {
     /** A backup may go to standard output, so Java must not even warn there. */
     @ParameterizedTest
     @ValueSource(
-            strings = {"-Xms8m", "-Xmx16m", "-XX:MaxHeapFreeRatio=25", "-XX:+UseG1GC", "-XX:-UseG1GC -XX:+UseParallelGC"
+            strings = {
+                "-Xms8m",
+                "-Xmx16m",
+                "-XX:MaxHeapFreeRatio=25",
+                "-XX:+UseG1GC",
+                "-XX:-UseG1GC -XX:+UseParallelGC",
+                "-XX:+UseStringDeduplication"
             })
     void javaAcceptsTheFlagsOfAToolBesideTheFlagsOfTheUser(String own) throws Exception {
         Map<String, String> variables =
