@@ -133,11 +133,11 @@ public final class AddressBook {
         return known.isEmpty() ? tried : known.get((known.indexOf(tried) + 1) % known.size());
     }
 
-    /** Returns whether the book has only other addresses for the node. Rings count first, because a copy may be in the book. */
-    boolean expectsElsewhere(int node, InetSocketAddress address) {
-        Entry entry = entries.get(node);
-        List<InetSocketAddress> known = ofRings.getOrDefault(node, entry == null ? List.of() : List.of(entry.address));
-        return !known.isEmpty() && known.stream().map(AddressBook::text).noneMatch(text(address)::equals);
+    /** Returns whether a ring or the file names this address for the node. An entry is no proof, because a copy may have sent it. */
+    boolean isInRing(int node, InetSocketAddress address) {
+        return ofRings.getOrDefault(node, List.of()).stream()
+                .map(AddressBook::text)
+                .anyMatch(text(address)::equals);
     }
 
     /**

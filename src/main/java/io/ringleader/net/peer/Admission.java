@@ -223,14 +223,6 @@ final class Admission {
 
     // ---- the process on the other side
 
-    /**
-     * Returns whether the relative is the node that it says it is. Suppose an operator has rehearsed a repartition on a copy
-     * for tests. The copy listens at another address than the real node, or the real node is still connected.
-     */
-    boolean isGenuine(Relative relative) {
-        return owner.incumbent(relative.node()) == null && !book.expectsElsewhere(relative.node(), relative.address());
-    }
-
     void rememberClone(int node, long process) {
         provenClones.put(node, process);
     }

@@ -180,10 +180,13 @@ public final class Peers {
         /** Called in a handshake, before any frame, if the other node knows a later {@link Identity#recovery}. */
         default void onRecovery(int node, long clusterId, RecoveryId recovery) {}
 
-        /** Called when this node has refused a relative that is no copy. Returns whether this node has the older state. */
-        default boolean onRelative(Relative relative) {
+        /** Returns whether this node has an older state than the relative, which may be a copy. */
+        default boolean isBehind(Relative relative) {
             return false;
         }
+
+        /** Called when this node has dialled an address from its ring or its file, and a relative has answered. */
+        default void onRelative(Relative relative) {}
 
         /** Called when this node has refused a process that has the directory of the node's connected process. */
         default void onSuspectedClone(int node, long process) {}
@@ -565,15 +568,16 @@ public final class Peers {
 
     void refused(PeerConnection connection, Handshake.Refused refused) {
         strangers.remove(connection);
-        boolean isBehind = refused.relative()
-                .filter(admission::isGenuine)
-                .map(handler::onRelative)
-                .orElse(false);
-        if (!isBehind) {
+        Peer peer = peers.get(connection.peer());
+        // A copy for tests can dial this node, and claim any id and any address. But it cannot answer at a real node's
+        // address.
+        if (peer != null && peer.outgoing == connection && book.isInRing(peer.node, peer.dialled)) {
+            refused.relative().ifPresent(handler::onRelative);
+        }
+        if (refused.relative().filter(handler::isBehind).isEmpty()) {
             refused.formerMember()
                     .ifPresent(address -> formerMembers.onRefused(connection.peer(), address, nowNanos()));
         }
-        Peer peer = peers.get(connection.peer());
         boolean isOlder = refused.problem() == Handshake.Problem.OLDER_VERSION;
         if (isOlder || refused.problem() == Handshake.Problem.RENUMBERED) {
             if (peer != null && peer.outgoing == connection) {
