@@ -270,6 +270,9 @@ public final class RevertGuard {
      * one, and this node is cut off: the other nodes still have the partition, with all its writes. If the ring has changed
      * since the reverted state, even a node that has left the ring may still have the partition. No node has left the
      * first ring, so a known node outside that ring may belong to a newer ring.
+     *
+     * <p>The disk does not say why a replica is reverted. So after a restart, this node waits even if the ring has never changed,
+     * because any absent node of the ring or the file may have been repartitioned. Such a node never counts as reached.
      */
     private Set<Integer> unheardNodes(RingRecord ring, int self) {
         Set<Integer> holders = new TreeSet<>(ring.nodeIds());
@@ -277,7 +280,10 @@ public final class RevertGuard {
             holders.addAll(directory.book.entries().keySet());
         }
         holders.removeIf(node -> node == self || directory.peers.isReached(node));
-        return hasNeverChanged(ring, self) ? Set.of() : holders;
+        if (hasNeverChanged(ring, self)) {
+            holders.retainAll(hasNoticedFirst ? Set.of() : directory.needed());
+        }
+        return holders;
     }
 
     /**

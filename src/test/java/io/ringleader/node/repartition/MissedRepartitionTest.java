@@ -9,8 +9,9 @@ import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.recover.Recovery;
 import io.ringleader.cli.recover.RecoveryPlan;
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.HostPort;
+import io.ringleader.config.NodeConfig;
 import io.ringleader.config.RingRecord;
-import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SecondProcess;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.Terminal;
@@ -76,13 +77,30 @@ class MissedRepartitionTest {
     }
 
     @Test
-    void aNodeThatJoinedAfterTheSnapshotsSilencesThem() throws InterruptedException {
+    void aNodeThatJoinedAfterTheSnapshotsSilencesThemIfTheirFileNamesIt() throws InterruptedException {
+        RingRecord old = cluster.ring();
         Runnable revert = cluster.snapshot(1, 2, 3);
         cluster.apply(3, 1, 2, 3, 4);
         cluster.awaitPlacement();
+        ClusterConfig edited = cluster.file(old.withNodes(3, cluster.ring().nodes()));
         cluster.repartition();
+        List.of(1, 2, 3).forEach(node -> cluster.configure(node, edited));
         revert.run();
         requireSilence(1, 2, 3);
+    }
+
+    @Test
+    void onlyReplicasStaySilentAfterARestartWithoutTheNewerNode() throws InterruptedException {
+        cluster = new StockedCluster(3, 1);
+        int newer = cluster.strangerTo(0);
+        int[] reverted = IntStream.of(1, 2, 3).filter(node -> node != newer).toArray();
+        Runnable revert = cluster.snapshot(reverted);
+        cluster.repartition();
+        revert.run();
+        cluster.runMillis(2_000);
+        cluster.nodes().forEach(cluster::crash);
+        IntStream.of(reverted).forEach(cluster::start);
+        requireSilence(reverted);
     }
 
     @Test
@@ -165,27 +183,45 @@ class MissedRepartitionTest {
         assertThat(members.askGiven()).extracting(NodeReport::isUp).containsExactly(false, true, true);
     }
 
-    /**
-     * A twin of the cluster, with the same seed, has the same id and the same secret. It stands for the copies on which an
-     * operator has rehearsed. One copy then starts with the addresses of the real nodes in its file.
-     */
-    @ParameterizedTest
-    @CsvSource({"true, true", "true, false", "false, true"})
-    void aRehearsedCopyDoesNotSilenceTheRealNodes(boolean hasOwnAddress, boolean isOriginalUp)
-            throws InterruptedException {
+    /** A twin of the cluster, with the same seed, has the same id and the same secret. It stands for copies for a rehearsal. */
+    private StockedCluster twin() {
         StockedCluster copies = new StockedCluster(3, 3);
         assertThat(copies.stats(1, "stats settings").get("cluster_id"))
                 .isEqualTo(cluster.stats(1, "stats settings").get("cluster_id"));
-        RingRecord rehearsed = copies.repartition().ring();
-        copies.kill(3);
-        MemoryDisk disk = copies.disk(3).copy(1);
-        if (!isOriginalUp) {
-            cluster.kill(3);
-        }
-        ClusterConfig file = hasOwnAddress ? SecondProcess.wrongFile(cluster, 3) : cluster.config();
-        SecondProcess.withFile(cluster, 3, disk, file.following(rehearsed));
+        return copies;
+    }
+
+    private void requireNoHarmFromCopy(StockedCluster copies, int node, ClusterConfig file) {
+        copies.kill(node);
+        SecondProcess.withFile(cluster, node, copies.disk(node).copy(1), file);
         cluster.runMillis(4_000);
         assertThat(List.of(1, 2)).noneMatch(this::isReverted);
         cluster.requireService(cluster.client(1));
+    }
+
+    /** The copy runs on another machine, with the addresses of the real nodes in its file. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aRehearsedCopyDoesNotSilenceTheRealNodes(boolean namesOwnAddress, boolean isOriginalUp)
+            throws InterruptedException {
+        StockedCluster copies = twin();
+        RingRecord rehearsed = copies.repartition().ring();
+        if (!isOriginalUp) {
+            cluster.kill(3);
+        }
+        ClusterConfig file = SecondProcess.wrongFile(cluster, 3);
+        NodeConfig own = file.node(3).orElseThrow();
+        HostPort named = namesOwnAddress ? own.peer() : cluster.member(3).peer();
+        NodeConfig copy =
+                new NodeConfig(3, own.client(), named, own.data(), own.listening(), own.http(), own.zone(), true);
+        requireNoHarmFromCopy(copies, 3, file.withNode(copy).following(rehearsed));
+    }
+
+    @Test
+    void aNodeThatOnlyTheRehearsalHasAddedDoesNotSilenceTheRealNodes() throws InterruptedException {
+        StockedCluster copies = twin();
+        copies.apply(3, 1, 2, 3, 4);
+        copies.awaitPlacement();
+        requireNoHarmFromCopy(copies, 4, copies.file(copies.repartition().ring()));
     }
 }
