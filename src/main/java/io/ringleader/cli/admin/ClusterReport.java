@@ -284,7 +284,9 @@ public final class ClusterReport {
         long up = nodes.stream().filter(NodeReport::isUp).count();
         out.println(up + " of " + nodes.size() + " nodes are up");
         RepartitionAdvice repartition = new RepartitionAdvice(nodes);
-        repartition.onUnfinished(fileName).ifPresent(out::println);
+        if (recovery.finerFormerMembers().isEmpty()) {
+            repartition.onUnfinished(fileName).ifPresent(out::println);
+        }
         repartition.onMissed().ifPresent(out::println);
         out.println(share(partitions, partition -> partition.leader() > 0, " have a leader"));
         if (partitions.stream().anyMatch(partition -> partition.leader() > 0 && !partition.writable())) {

@@ -25,12 +25,36 @@ record RecoveryAdvice(List<NodeReport> nodes) {
                 .toList();
     }
 
+    /** Returns the former members with finer partitions. A repartition forgets all recoveries, so these nodes may be newer. */
+    List<Integer> finerFormerMembers() {
+        return nodes.stream()
+                .filter(member -> nodes.stream().anyMatch(node -> isFinerFormerMember(member, node)))
+                .map(NodeReport::id)
+                .toList();
+    }
+
     Optional<String> onFormerMembers() {
+        List<Integer> finer = finerFormerMembers();
+        if (!finer.isEmpty()) {
+            return Optional.of(
+                    "EITHER SIDE MAY HAVE THE NEWER DATA: nodes " + finer + " have finished a repartition, and the"
+                            + " other nodes have not. Either nodes " + finer
+                            + " have missed a later recovery, or the other nodes"
+                            + " have missed the repartition and serve old data. Keep the directories of ALL nodes, and see"
+                            + " \"A node has missed a repartition\" in docs/rare-procedures.md");
+        }
         return Optional.of(formerMembers())
                 .filter(members -> !members.isEmpty())
                 .map(members -> "FORMER MEMBERS have missed the recovery, and may serve clients as a second cluster: "
                         + String.join(", ", members) + ". Stop them, and keep their directories. To save their writes,"
                         + " see \"Backups of directories\" in docs/disasters.md");
+    }
+
+    private static boolean isFinerFormerMember(NodeReport member, NodeReport of) {
+        return of.recovery().containsKey(FORMER_MEMBER + member.id())
+                && of.ring().isPresent()
+                && member.ring().isPresent()
+                && of.ring().get().isCoarserThan(member.ring().get().partitioning());
     }
 
     String onLostMajority(long ringVersion, String fileName) {

@@ -50,7 +50,7 @@ public final class RepartitionState {
 
     /**
      * Returns the nodes behind that {@code repartition} cannot switch. Such a node has silenced its replicas, or has not noticed
-     * the repartition and serves. But if a serving node knows former members, it has the later recovery, and rightly serves.
+     * the repartition and serves. But if a serving node knows former members, it may have a later recovery, and rightly serve.
      */
     public static List<NodeReport> nodesThatMissed(List<NodeReport> nodes) {
         return nodesBehind(nodes).stream()

@@ -3,6 +3,8 @@ package io.ringleader.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.recover.Recovery;
+import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.node.repartition.StockedCluster;
@@ -62,6 +64,24 @@ class RepartitionAdviceTest {
         assertThat(status(false))
                 .contains("Nodes [2, 3] HAVE MISSED A REPARTITION, and MAY SERVE OLD DATA")
                 .doesNotContain("serve nothing");
+    }
+
+    /** The reports look the same if the recovery was before the repartition, and node 1 has the newest data. */
+    @Test
+    void aFormerMemberWithFinerPartitionsIsNotBlamed() throws InterruptedException {
+        ClusterConfig oldFile = cluster.config();
+        Runnable revert = cluster.snapshot(2, 3);
+        cluster.repartition();
+        revert.run();
+        cluster.runMillis(2_000);
+        cluster.crash(1);
+        cluster.runMillis(2_000);
+        Recovery recovery = new Recovery(oldFile, new Terminal(cluster, 60_000));
+        recovery.carryOut(recovery.plan());
+        cluster.start(1);
+        assertThat(status(false))
+                .contains("EITHER SIDE MAY HAVE THE NEWER DATA: nodes [1]", "Keep the directories of ALL nodes")
+                .doesNotContain("FORMER MEMBERS", "Stop them", COMMAND);
     }
 
     @Test
