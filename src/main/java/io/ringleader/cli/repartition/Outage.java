@@ -3,6 +3,9 @@ package io.ringleader.cli.repartition;
 import io.ringleader.cli.common.Signals;
 import java.io.PrintWriter;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 
 /**
  * Prints the steps of a repartition, and reacts to signals meanwhile. Only the command ends the outage, so it must outlive its
@@ -10,10 +13,13 @@ import java.util.Map;
  */
 final class Outage {
     private static final int EXIT_BY_SIGNAL = 128;
+    /** A stalled terminal blocks the last line, too. After this time, the process ends without the line. */
+    private static final long LAST_LINE_MILLIS = 1_000;
 
     private final PrintWriter out;
     private final PrintWriter err;
-    private String state = "Nothing has changed.";
+    private volatile String state = "Nothing has changed.";
+    private volatile boolean isExiting;
 
     Outage(PrintWriter out, PrintWriter err) {
         this.out = out;
@@ -24,27 +30,33 @@ final class Outage {
     void handleSignals() {
         try {
             Signals.on("HUP", () -> {});
-            Map.of("INT", 2, "TERM", 15).forEach((name, number) -> Signals.on(name, () -> exit(name, number)));
+            Map.of("INT", 2, "TERM", 15)
+                    .forEach((name, number) -> Signals.on(name, () -> exit(name, number, Runtime.getRuntime()::halt)));
         } catch (IllegalStateException e) {
             err.println("WARNING: " + e.getMessage() + " If a signal ends this command, repeat it.");
         }
     }
 
-    synchronized void begin() {
+    void begin() {
         state = "The repartition is unfinished: CLIENTS GET ERRORS until you repeat this command.";
     }
 
-    synchronized void end() {
+    void end() {
         state = "The repartition has finished. Repeat this command to see the values for the configuration file.";
     }
 
-    synchronized void print(String step) {
-        out.println(step);
+    /** Takes no lock, because a stalled terminal would keep the lock from {@link #exit}. */
+    void print(String step) {
+        if (!isExiting) {
+            out.println(step);
+        }
     }
 
-    /** Keeps the lock, so that no step follows the last line. */
-    private synchronized void exit(String signal, int number) {
+    void exit(String signal, int number, IntConsumer halt) {
+        isExiting = true;
+        CompletableFuture.delayedExecutor(LAST_LINE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(() -> halt.accept(EXIT_BY_SIGNAL + number));
         err.println("\nringleader: ended by SIG" + signal + ". " + state);
-        Runtime.getRuntime().halt(EXIT_BY_SIGNAL + number);
+        halt.accept(EXIT_BY_SIGNAL + number);
     }
 }
