@@ -1,10 +1,18 @@
 package io.ringleader.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.cli.client.Members;
+import io.ringleader.cli.repartition.Repartition;
+import io.ringleader.lab.sim.Terminal;
+import io.ringleader.node.repartition.StockedCluster;
+import io.ringleader.store.command.Closure;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -49,6 +57,24 @@ class MetricsTest {
             assertThat(OTHER_UNITS).noneMatch(name::contains);
             assertThat(name).matches("(ringleader|jvm|process)_.*");
         });
+    }
+
+    @Test
+    void anUnfinishedRepartitionShowsAsClosedPartitions() throws InterruptedException {
+        assertThat(cluster.metric(1, "ringleader_partitions_closed")).hasValue(0);
+        cluster.awaitVoters();
+        int partitions = cluster.ring().partitions();
+        Members members = Members.of(cluster.config(), new Terminal(cluster, 60_000));
+        Repartition command =
+                new Repartition(members, Optional.empty(), new Closure(2 * partitions, false), Set.of(), step -> {
+                    if (step.startsWith(StockedCluster.CUT)) {
+                        throw new Terminal.Killed();
+                    }
+                });
+        command.plan();
+        assertThatThrownBy(command::carryOut).isInstanceOf(Terminal.Killed.class);
+        cluster.runMillis(2_000);
+        assertThat(cluster.metric(1, "ringleader_partitions_closed")).hasValue(partitions);
     }
 
     @Test
