@@ -51,8 +51,9 @@
     <integration.excluded.groups/>
     <!-- the number of JVMs for unit tests. The Makefile chooses it by the processors -->
     <forks>2</forks>
-    <!-- most tests end before the optimising compiler pays off, and each processor has a JVM of its own. Only Linux has huge pages -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
+    <!-- most tests end before the optimising compiler pays off, and each processor has a JVM of its own. Only Linux has huge pages.
+         Java's selector boxes each file descriptor, so a test of allocations would depend on how many files earlier tests have left open -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:AutoBoxCacheMax=4096 -XX:+UseTransparentHugePages</argLine>
   </properties>
 
   <dependencyManagement>

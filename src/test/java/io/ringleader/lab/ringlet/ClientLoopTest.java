@@ -47,13 +47,15 @@ class ClientLoopTest {
                 SocketClient greedy = new SocketClient(node.port);
                 SocketClient other = new SocketClient(node.port)) {
             greedy.set("k", "x".repeat(Parser.VALUE_MAX_BYTES));
-            greedy.send("gets" + " k".repeat(keys) + "\r\n");
+            greedy.send("gets k\r\n".repeat(keys));
             for (int turn = 0; turn < keys; turn++) {
                 assertThat(other.get("missing")).isEmpty();
             }
 
             assertThat(reads).hasValueBetween(1, keys / 2);
-            assertThat(greedy.values()).containsOnlyKeys("k");
+            for (int reply = 0; reply < keys; reply++) {
+                assertThat(greedy.values()).containsOnlyKeys("k");
+            }
             assertThat(reads).hasValue(keys);
         }
     }
@@ -73,10 +75,12 @@ class ClientLoopTest {
                     "there is room",
                     Children.PATIENCE,
                     () -> node.talk("get k\n").equals("END\n"));
-        } finally {
+
+            // The loop closes its side of these connections only while it runs.
             for (SocketClient client : clients) {
                 client.close();
             }
+            assertThat(node.talk("get k\n")).isEqualTo("END\n");
         }
     }
 }
