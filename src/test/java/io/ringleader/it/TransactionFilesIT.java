@@ -342,7 +342,7 @@ class TransactionFilesIT {
 
     @ParameterizedTest
     @CsvSource({
-        "PYTHON, compressing, must not append",
+        "PYTHON, compressing, do not append",
         "PHP, text, pass uncompressed: true",
         "PHP, binary, pass uncompressed: true",
         "RUBY, default, pass uncompressed: true",
