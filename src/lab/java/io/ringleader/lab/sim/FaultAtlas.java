@@ -63,6 +63,7 @@ public final class FaultAtlas {
             repartitions = cluster.repartitions();
             committed.clear();
             wanted.clear();
+            wanted.add(cluster.ring()); // the new partitions still move to the nodes that this ring names
         }
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             for (int node : cluster.nodes()) {
