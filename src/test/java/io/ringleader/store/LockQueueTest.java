@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.Notice;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.ReadKeys;
+import io.ringleader.store.command.Vote;
 import io.ringleader.store.transaction.LockBans;
 import io.ringleader.store.transaction.LockQueue;
 import java.util.List;
@@ -58,6 +60,27 @@ class LockQueueTest {
     void aTransactionTakesAFreeKeyFromAYoungerWaiter() {
         here.queue(30, set("k", "30"), set("free", "30"));
         assertThat(here.queue(20, set("free", "20"))).isEqualTo("YES");
+    }
+
+    @Test
+    void aTransactionThatPassesAWaiterHearsItsStartTime() {
+        here.queue(30, set("k", "30"), set("free", "30"));
+        here.queue(20, set("free", "20"));
+        assertThat(here.store.notices()).containsExactly(new Notice(Participant.id(20), 7, Vote.YES, -1, 30));
+    }
+
+    @Test
+    void aTransactionThatPassesNoWaiterGetsNoNotice() {
+        here.queue(30, set("k", "30"));
+        here.queue(20, set("free", "20"));
+        assertThat(here.notices()).isEmpty();
+    }
+
+    @Test
+    void aGatewayThatSendsNoStartTimeGetsNoNotice() {
+        here.queue(30, set("k", "30"), set("free", "30"));
+        assertThat(here.prepare(20, set("free", "20"))).isEqualTo("YES");
+        assertThat(here.notices()).isEmpty();
     }
 
     @Test

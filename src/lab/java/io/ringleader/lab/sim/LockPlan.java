@@ -41,9 +41,8 @@ record LockPlan(
     /** A contest allows no error, so a gateway needs room for all rivals. A rival may send two copies of a transaction. */
     Map<String, Integer> neededSizes() {
         return rivals.filter(any -> hasContest)
-                .map(habits -> Map.of(
-                        "transactions that are unfinished",
-                        2 * (habits.clients() + habits.guests().size())))
+                .map(habits -> habits.clients() + habits.guests().size())
+                .map(all -> Map.of("transactions that are unfinished", 2 * all, "transactions that are open", all))
                 .orElse(Map.of());
     }
 

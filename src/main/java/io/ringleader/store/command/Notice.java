@@ -3,8 +3,8 @@ package io.ringleader.store.command;
 import java.nio.ByteBuffer;
 
 /**
- * What a replica tells a coordinator without a request: the vote of a transaction that has waited, or a wound. A notice may get
- * lost, which costs only time.
+ * What a replica tells a coordinator without a request: the vote of a transaction that has waited or has passed a waiter, or a
+ * wound. A notice may get lost, which costs only time.
  *
  * @param vote a vote from a committed entry, or {@link Vote#WOUNDED}
  * @param part see {@link ResultReader#part}

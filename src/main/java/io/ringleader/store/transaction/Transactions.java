@@ -189,12 +189,25 @@ public final class Transactions {
         } else if (vote == Vote.YES && record.participants.length > 1) {
             record.parts = conditions.resolved == null ? Arrays.copyOfRange(buffer, from, end) : conditions.resolved;
             lock(record);
+            notifyIfPassingWaiter(record); // only for fairness
         } else if (vote == Vote.YES && conditions.resolved != null) {
             write(record, conditions.resolved, 0, conditions.resolved.length);
         } else if (vote == Vote.YES) {
             write(record, buffer, from, end);
         }
         ResultWriter.vote(results, vote, part);
+    }
+
+    /**
+     * Tells a transaction that passes a waiter the newest start time. Suppose the waiter's clock is an hour ahead, and two rivals
+     * take its two keys in turn. The rivals never wait here, so without this notice they would stay older for an hour.
+     */
+    private void notifyIfPassingWaiter(TransactionRecord holder) {
+        if (holder.hasStartTime()
+                && !queue.isEmpty()
+                && !isEach(holder.parts, 0, holder.parts.length, part -> !queue.wants(part.hash()))) {
+            notices.add(notice(holder, Vote.YES, NO_PART));
+        }
     }
 
     /**

@@ -98,6 +98,18 @@ class ContestTest {
         race(new Rivals.Habits(24, 2, List.of(Move.BLIND)), INDEX, WrongClocks.ALL);
     }
 
+    /** Two rivals take the keys of the third rival in turn, and wait only in the other partition. */
+    @Test
+    void aWriterWhoseClockIsAheadGetsTwoKeysOfOnePartition() {
+        OneThreadCluster narrow = OneThreadCluster.forProxies(1, options -> options.partitions = 2);
+        narrow.proxies().begin(ProxyPlan.usual(2, 100), random, coverage);
+        narrow.proxies().awaitLinks();
+        narrow.proxies().get(OTHER_PROXY).clock.setOffsetMillis(3_600_000);
+        Rivals ring = new Rivals(narrow, random, coverage, new Rivals.Habits(3, 3, List.of(Move.RING)));
+        ring.race(List.of(1, PROXY, OTHER_PROXY), 2 * narrow.options().commandTimeoutMillis);
+        assertSeen(Sight.RIVALS_RACED);
+    }
+
     @Test
     void plainCommandsGetTheKeysOfWaitingTransactions() {
         race(withGuests(Move.TAIL, Move.PLAIN_WRITE, Move.PLAIN_READ), INDEX, WrongClocks.NONE);
