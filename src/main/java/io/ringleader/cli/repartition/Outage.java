@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 
 /**
@@ -37,8 +38,12 @@ final class Outage {
         }
     }
 
+    /** Never returns after a signal, because the last line may already say that nothing has changed. */
     void begin() {
         state = "The repartition is unfinished: CLIENTS GET ERRORS until you repeat this command.";
+        while (isExiting) {
+            LockSupport.park();
+        }
     }
 
     void end() {

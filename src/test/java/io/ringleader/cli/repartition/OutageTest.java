@@ -45,6 +45,20 @@ class OutageTest {
     }
 
     @Test
+    void noOutageBeginsAfterASignal() throws Exception {
+        Outage outage = new Outage(stalled, stalled);
+        new Thread(() -> outage.exit("INT", 2, code -> {})).start();
+        writes.acquire();
+        Thread command = new Thread(outage::begin);
+        command.setDaemon(true);
+        command.start();
+        while (command.isAlive() && command.getState() != Thread.State.WAITING) {
+            Thread.yield();
+        }
+        assertThat(command.isAlive()).isTrue();
+    }
+
+    @Test
     void aStalledPipeDoesNotHoldBackTheLastLine() throws Exception {
         StringWriter err = new StringWriter();
         assertThat(exitCodeAfterSigterm(new PrintWriter(err))).isEqualTo(143);
