@@ -1,9 +1,11 @@
 package io.ringleader.cli.admin;
 
 import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.config.RingConfig;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What {@code ringleader status} says before and after a recovery, from the replies to {@code stats recovery}. */
 record RecoveryAdvice(List<NodeReport> nodes) {
@@ -16,7 +18,7 @@ record RecoveryAdvice(List<NodeReport> nodes) {
 
     /** Returns texts such as "node 2 at 10.0.0.2:12211". */
     List<String> formerMembers() {
-        return nodes.stream()
+        return witnesses()
                 .flatMap(node -> node.recovery().entrySet().stream())
                 .filter(stat -> stat.getKey().startsWith(FORMER_MEMBER))
                 .map(stat -> "node " + stat.getKey().substring(FORMER_MEMBER.length()) + " at " + stat.getValue())
@@ -28,7 +30,9 @@ record RecoveryAdvice(List<NodeReport> nodes) {
     /** Returns the former members with finer partitions. A repartition forgets all recoveries, so these nodes may be newer. */
     List<Integer> finerFormerMembers() {
         return nodes.stream()
-                .filter(member -> nodes.stream().anyMatch(node -> isFinerFormerMember(member, node)))
+                .filter(member -> witnesses()
+                        .anyMatch(node ->
+                                node.recovery().containsKey(FORMER_MEMBER + member.id()) && isFiner(member, node)))
                 .map(NodeReport::id)
                 .toList();
     }
@@ -50,11 +54,17 @@ record RecoveryAdvice(List<NodeReport> nodes) {
                         + " see \"Backups of directories\" in docs/disasters.md");
     }
 
-    private static boolean isFinerFormerMember(NodeReport member, NodeReport of) {
-        return of.recovery().containsKey(FORMER_MEMBER + member.id())
-                && of.ring().isPresent()
-                && member.ring().isPresent()
-                && of.ring().get().isCoarserThan(member.ring().get().partitioning());
+    /** Leaves out the nodes that are late with their switch. In release 1.0.0, they report the switched nodes as former members. */
+    private Stream<NodeReport> witnesses() {
+        return nodes.stream()
+                .filter(node -> RepartitionState.anyClosure(List.of(node)).isEmpty()
+                        || nodes.stream().noneMatch(other -> isFiner(other, node)));
+    }
+
+    private static boolean isFiner(NodeReport node, NodeReport than) {
+        return than.ring().isPresent()
+                && node.ring().isPresent()
+                && than.ring().get().isCoarserThan(node.ring().get().partitioning());
     }
 
     String onLostMajority(long ringVersion, String fileName) {

@@ -2,6 +2,7 @@ package io.ringleader.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.recover.Recovery;
 import io.ringleader.config.ClusterConfig;
@@ -10,7 +11,9 @@ import io.ringleader.lab.sim.Terminal;
 import io.ringleader.node.repartition.StockedCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -21,11 +24,17 @@ class RepartitionAdviceTest {
     private final StockedCluster cluster = new StockedCluster(3, 3);
     private final RingRecord file = cluster.ring();
 
-    private String status(boolean isWell) throws InterruptedException {
+    private List<NodeReport> askNodes() throws InterruptedException {
         cluster.runMillis(2_000);
-        List<NodeTarget> nodes = NodeTarget.of(file, new Terminal(cluster, 60_000));
-        ClusterReport report =
-                new ClusterReport(NodeTarget.askCluster(nodes, Optional.empty(), 2_000), Optional.of(file));
+        return NodeTarget.askCluster(NodeTarget.of(file, new Terminal(cluster, 60_000)), Optional.empty(), 2_000);
+    }
+
+    private String status(boolean isWell) throws InterruptedException {
+        return status(askNodes(), isWell);
+    }
+
+    private String status(List<NodeReport> nodes, boolean isWell) {
+        ClusterReport report = new ClusterReport(nodes, Optional.of(file));
         StringWriter text = new StringWriter();
         report.print(new PrintWriter(text), Optional.empty(), "shop.toml");
         assertThat(report.isWell()).as(text.toString()).isEqualTo(isWell);
@@ -43,6 +52,29 @@ class RepartitionAdviceTest {
         cluster.repartitionUntil(StockedCluster.SWITCH);
         cluster.repartition(1);
         assertThat(status(false)).contains("nodes [1] serve nothing", COMMAND).doesNotContain("before-ring", "recover");
+    }
+
+    /** After a recovery, a late node of release 1.0.0 reports the switched nodes as former members. */
+    @Test
+    void aLateNodeOfAnOlderReleaseGetsTheCommandThatFinishes() throws InterruptedException {
+        cluster.repartitionUntil(StockedCluster.SWITCH);
+        cluster.repartition(1);
+        List<NodeReport> nodes = new ArrayList<>(askNodes());
+        NodeReport late = nodes.get(0);
+        nodes.set(
+                0,
+                new NodeReport(
+                        late.id(),
+                        late.address(),
+                        late.problem(),
+                        late.settings(),
+                        late.raft(),
+                        late.general(),
+                        late.ring(),
+                        late.shared(),
+                        late.file(),
+                        Map.of("former_member_2", cluster.member(2).peer().toString())));
+        assertThat(status(nodes, false)).contains(COMMAND).doesNotContain("EITHER SIDE", "FORMER MEMBERS");
     }
 
     @Test
