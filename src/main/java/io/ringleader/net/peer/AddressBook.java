@@ -133,13 +133,6 @@ public final class AddressBook {
         return known.isEmpty() ? tried : known.get((known.indexOf(tried) + 1) % known.size());
     }
 
-    /** Returns whether a ring or the file names this address for the node. An entry is no proof, because a copy may have sent it. */
-    boolean isInRing(int node, InetSocketAddress address) {
-        return ofRings.getOrDefault(node, List.of()).stream()
-                .map(AddressBook::text)
-                .anyMatch(text(address)::equals);
-    }
-
     /**
      * Remembers the address that a ring names for the node. If the incarnation of the node's newest process is unknown,
      * the node's entry changes to this address. Otherwise the entry keeps the address that the newest process has sent.

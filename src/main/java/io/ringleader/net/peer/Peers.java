@@ -185,8 +185,8 @@ public final class Peers {
             return false;
         }
 
-        /** Called when this node has dialled an address from its ring or its file, and a relative has answered. */
-        default void onRelative(Relative relative) {}
+        /** Called when this node has dialled the node at this address, and a relative has answered. */
+        default void onRelative(int node, InetSocketAddress dialled, Relative relative) {}
 
         /** Called when this node has refused a process that has the directory of the node's connected process. */
         default void onSuspectedClone(int node, long process) {}
@@ -569,10 +569,8 @@ public final class Peers {
     void refused(PeerConnection connection, Handshake.Refused refused) {
         strangers.remove(connection);
         Peer peer = peers.get(connection.peer());
-        // A copy for tests can dial this node, and claim any id and any address. But it cannot answer at a real node's
-        // address.
-        if (peer != null && peer.outgoing == connection && book.isInRing(peer.node, peer.dialled)) {
-            refused.relative().ifPresent(handler::onRelative);
+        if (peer != null && peer.outgoing == connection) {
+            refused.relative().ifPresent(relative -> handler.onRelative(peer.node, peer.dialled, relative));
         }
         if (refused.relative().filter(handler::isBehind).isEmpty()) {
             refused.formerMember()

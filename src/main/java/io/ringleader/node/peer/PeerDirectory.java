@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -175,6 +176,15 @@ public final class PeerDirectory {
             peers.setMembers(now);
         }
         return isNews;
+    }
+
+    /** Returns whether the ring in force, or a file that is not older, names this address for the node. */
+    boolean isPresentAddress(int node, InetSocketAddress address) {
+        return Stream.of(config.ringRecord(), entry.ring())
+                .filter(record -> record.version() >= entry.ring().version())
+                .flatMap(record -> record.nodes().stream())
+                .anyMatch(member ->
+                        member.id() == node && hostPort(member.peer().toDial()).equals(hostPort(address)));
     }
 
     Set<Integer> needed() {

@@ -154,7 +154,8 @@ public final class RevertGuard {
                             + " See \"A node has missed a repartition\" in docs/rare-procedures.md.",
                     node);
         }
-        if (isSilent(replicas)) {
+        // The list decides, because a replica is still silent while its removal from the list goes to disk.
+        if (replicas.groups().stream().allMatch(group -> isReverted(group.partition, group.raft.id()))) {
             return false;
         }
         revertAll(replicas);

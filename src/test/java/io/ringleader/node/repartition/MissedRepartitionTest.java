@@ -149,6 +149,24 @@ class MissedRepartitionTest {
     }
 
     @Test
+    void aRecoveryKeepsTheWritesOfOldNodesThatALostNewerNodeHasSilenced() throws InterruptedException {
+        ClusterConfig oldFile = cluster.config();
+        Runnable revert = cluster.snapshot(2, 3);
+        cluster.repartition();
+        cluster.crash(1);
+        revert.run();
+        cluster.runMillis(4_000);
+        cluster.set(2, "later", "kept");
+        cluster.start(1);
+        cluster.runMillis(4_000);
+        assertThat(List.of(2, 3)).allMatch(this::isReverted);
+        cluster.crash(1);
+        recover(oldFile);
+        cluster.requireService(cluster.client(2));
+        assertThat(cluster.client(3).value("later")).isEqualTo("kept");
+    }
+
+    @Test
     void anEarlierRecoveryDoesNotHideTheRepartition() throws InterruptedException {
         List.of(2, 3).forEach(cluster::replace);
         recover(cluster.config());
@@ -215,6 +233,19 @@ class MissedRepartitionTest {
         NodeConfig copy =
                 new NodeConfig(3, own.client(), named, own.data(), own.listening(), own.http(), own.zone(), true);
         requireNoHarmFromCopy(copies, 3, file.withNode(copy).following(rehearsed));
+    }
+
+    /** The real nodes still have this address in their files, and try it while node 3 is down. */
+    @Test
+    void aRehearsedCopyAtAFormerAddressDoesNotSilenceTheRealNodes() throws InterruptedException {
+        StockedCluster copies = twin();
+        ClusterConfig atFormerAddress = copies.file(copies.repartition().ring());
+        cluster.kill(3);
+        cluster.moveMachine(3);
+        cluster.apply(3, 1, 2, 3);
+        cluster.awaitPlacement();
+        cluster.kill(3);
+        requireNoHarmFromCopy(copies, 3, atFormerAddress);
     }
 
     @Test
