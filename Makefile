@@ -248,7 +248,7 @@ bench-headline: build ## Compare throughput with other systems (ARGS=--write put
 	@$(COMPARE).Comparison --headline --seconds $(or $(SECONDS),3) --rounds $(if $(filter file,$(origin ROUNDS)),3,$(ROUNDS)) $(ARGS)
 
 bench-library: CLASSES = target/libraries:$$(cat target/libraries/classpath):target/classes
-bench-library: build ## Compare the Raft library with SOFAJRaft, which it downloads (ARGS=--write puts the row into docs/performance.md)
+bench-library: build ## Compare the Raft library with SOFAJRaft, which it downloads
 	@$(MVN) -f src/lab/libraries org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath \
 		"-Dmdep.outputFile=$(CURDIR)/target/libraries/classpath"
 	@javac -proc:none -cp "$(CLASSES)" -d target/libraries src/lab/libraries/ThreeReplicas.java
@@ -280,7 +280,7 @@ bench-micro: ## Measure single parts with JMH: time and bytes allocated per oper
 	@java -cp target/bench-micro-classes:target/classes:$$(cat target/bench-micro.classpath) org.openjdk.jmh.Main '$(MICRO)' \
 		-bm avgt -tu ns -prof gc -foe true $(MICRO_ARGS)
 
-test-failover: build ## Measure what clients notice of faults, at nodes and behind proxies, as root (ONLY=regex, SECONDS=15 each, ARGS=--write: tables into docs)
+test-failover: build ## Measure what clients notice of faults, at nodes and behind proxies, as root (ONLY=regex, SECONDS=15 each, ARGS=--write: the rows of proxies into docs)
 	@$(LAB).faults.failover.Failover --only=$(call typed,ONLY) --seconds $(or $(SECONDS),15) $(ARGS)
 
 ##@ Release

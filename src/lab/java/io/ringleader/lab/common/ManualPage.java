@@ -23,6 +23,11 @@ public final class ManualPage {
         Files.writeString(page, parts.before() + lines + parts.after());
     }
 
+    /** Returns the answer to {@code --write} for a result that the manual does not show. */
+    public static String lacks(String table, Path result) {
+        return "The manual has no table \"" + table + "\", so it stays as it is. The result is in " + result + ".";
+    }
+
     private static Parts parts(Path page, String name) throws IOException {
         String text = Files.readString(page);
         String begin = "<!-- " + name + ": begin -->\n";

@@ -105,7 +105,7 @@ final class Comparison implements Callable<Integer> {
             return CommandLine.ExitCode.USAGE;
         }
         if (libraries != null) {
-            write(MANUAL, "library", Libraries.measure(libraries, rounds, seconds, turns(), command()));
+            writeOutsideManual("library", Libraries.measure(libraries, rounds, seconds, turns(), command()));
             return CommandLine.ExitCode.OK;
         }
         if (!Collections.disjoint(rows, Zones.ROWS)) {
@@ -120,7 +120,7 @@ final class Comparison implements Callable<Integer> {
         if (!Collections.disjoint(rows, ColdStart.ROWS)) {
             ColdStart start = new ColdStart(rows, oldPrograms, turns());
             start.run(rounds, seconds);
-            write(MANUAL, "start", start.summary(command()));
+            writeOutsideManual("start", start.summary(command()));
         }
         if (!Collections.disjoint(rows, ThroughProxies.ROWS)) {
             measureProxies(rows);
@@ -148,7 +148,7 @@ final class Comparison implements Callable<Integer> {
                 caches, oldPrograms, name -> only.isEmpty() || only.stream().anyMatch((name + ".")::contains), turns());
         production.run(rounds, seconds);
         production.draw(work.resolve("production.svg"));
-        write(MANUAL, "production", production.summary(command()));
+        writeOutsideManual("production", production.summary(command()));
     }
 
     private void measureZones(List<Row> rows, List<String> oldPrograms) throws IOException, InterruptedException {
@@ -173,6 +173,15 @@ final class Comparison implements Callable<Integer> {
             Rounds.say("The rows of proxies are left out, because they do not compare builds.");
         } else if (proxies.run(rounds)) {
             write(MANUAL, "proxy", proxies.summary(command()));
+        }
+    }
+
+    /** The manual has no such table, so only a page that {@code --readme} names gets it. */
+    private void writeOutsideManual(String table, String text) throws IOException {
+        if (otherPage != null) {
+            write(otherPage.toString(), table, text);
+        } else if (writes) {
+            Rounds.say(ManualPage.lacks(table, work.resolve(table + ".md")));
         }
     }
 

@@ -113,7 +113,7 @@ final class Conditions {
                 : Figures.number(percents.getAverage()) + " (" + Figures.number(percents.getMax()) + ")";
     }
 
-    /** Returns a line for the manual. */
+    /** Returns a line about the turns of all systems. */
     String steal() {
         DoubleSummaryStatistics all = new DoubleSummaryStatistics();
         bySystem.values().forEach(rows -> all.combine(rows.get(STEAL)));

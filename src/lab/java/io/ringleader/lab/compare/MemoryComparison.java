@@ -39,10 +39,10 @@ final class MemoryComparison implements Callable<Integer> {
     @Option(names = "--items", defaultValue = "5000000", description = "How many (${DEFAULT-VALUE}).")
     private long items;
 
-    @Option(names = "--work", defaultValue = "target/bench", description = "For data.")
+    @Option(names = "--work", defaultValue = "target/bench", description = "For data and the result.")
     private Path work;
 
-    @Option(names = "--write", description = "Writes the result into docs/performance.md.")
+    @Option(names = "--write", description = "Changes nothing, because the manual has no such table.")
     private boolean writes;
 
     private final Figures figures = new Figures();
@@ -72,19 +72,8 @@ final class MemoryComparison implements Callable<Integer> {
         }
         String table = Table.render(figures.rows(), columns);
         System.out.print(table);
-        if (writes) {
-            String method = String.format(
-                    Locale.ROOT,
-                    "`make bench-memory ARGS=--write` stores %,d items with keys of %d and values of %d bytes, %d times."
-                            + "\nThe machine: %s. Ringleader %s.\n\n",
-                    items,
-                    KEY_BYTES,
-                    VALUE_BYTES,
-                    ROUNDS,
-                    ManualPage.machine(),
-                    ManualPage.release());
-            ManualPage.write(Path.of("docs/performance.md"), "memory", method + table);
-        }
+        Path result = Files.writeString(work.resolve("memory.md"), table);
+        System.out.println(writes ? ManualPage.lacks("memory", result) : "Written: " + result);
         return 0;
     }
 

@@ -135,8 +135,7 @@ final class Turns {
 
     /** Returns the lines that belong below each table. */
     String remarks() {
-        return conditions.steal()
-                + (stillCompiling.isEmpty()
+        return (stillCompiling.isEmpty()
                         ? ""
                         : "Java was still compiling when the warm-up of \"" + String.join("\" and \"", stillCompiling)
                                 + "\" ended.\n")
@@ -145,7 +144,7 @@ final class Turns {
 
     /** Prints a table with its conditions, and writes both into a file of the work directory. */
     void report(String file, String table) throws IOException {
-        String text = table + "\n" + conditions.table() + "\n" + remarks();
+        String text = table + "\n" + conditions.table() + "\n" + conditions.steal() + remarks();
         Rounds.say("\n" + text + "Written: " + Files.writeString(work.resolve(file), text));
     }
 

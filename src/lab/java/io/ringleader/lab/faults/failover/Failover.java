@@ -3,6 +3,7 @@ package io.ringleader.lab.faults.failover;
 import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.faults.namespaces.UnavailableException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ final class Failover implements Callable<Integer> {
     private static final int RUNS_FOR_THE_MANUAL = 3;
 
     private static final Path PAGE = Path.of("docs/performance.md");
+    private static final String TABLE = "failover-proxies";
+    private static final Path OTHER_FAULTS = Path.of("target/bench/failover.md");
 
     @Option(
             names = "--only",
@@ -36,7 +39,10 @@ final class Failover implements Callable<Integer> {
     @Option(names = "--seconds", description = "How long each fault lasts.")
     private int seconds = 15;
 
-    @Option(names = "--write", description = "Runs each fault three times, and renews its row in docs/performance.md.")
+    @Option(
+            names = "--write",
+            description = "Runs each fault three times. Renews the rows of faults behind proxies in"
+                    + " docs/performance.md, and writes the other rows into target/bench/failover.md.")
     private boolean writes;
 
     public static void main(String[] arguments) {
@@ -50,13 +56,29 @@ final class Failover implements Callable<Integer> {
                 .toList();
     }
 
-    /** With {@code --write}, renews the rows of a table that this run has measured. */
-    private void write(String table, List<Scenario> faults, List<Noticed> measured) throws IOException {
-        if (writes && measured.stream().map(Noticed::scenario).anyMatch(faults::contains)) {
-            String note = "Ringleader " + ManualPage.release() + ". All processes shared one machine: "
-                    + ManualPage.machine() + ".\n";
-            ManualPage.write(PAGE, table, Noticed.summary(faults, measured, ManualPage.read(PAGE, table), note));
+    private boolean hasRowsToWrite(List<Scenario> faults, List<Noticed> measured) {
+        return writes && measured.stream().map(Noticed::scenario).anyMatch(faults::contains);
+    }
+
+    /** With {@code --write}, renews the rows of the manual that this run has measured. */
+    private void writeIntoManual(List<Scenario> faults, List<Noticed> measured) throws IOException {
+        if (hasRowsToWrite(faults, measured)) {
+            ManualPage.write(PAGE, TABLE, Noticed.summary(faults, measured, ManualPage.read(PAGE, TABLE), note()));
         }
+    }
+
+    private void writeOutsideManual(List<Scenario> faults, List<Noticed> measured) throws IOException {
+        if (hasRowsToWrite(faults, measured)) {
+            String table = Noticed.summary(faults, measured, "", note());
+            Files.createDirectories(OTHER_FAULTS.getParent());
+            Files.writeString(OTHER_FAULTS, table);
+            System.out.println("\n" + table + ManualPage.lacks("failover", OTHER_FAULTS));
+        }
+    }
+
+    private static String note() throws IOException {
+        return "Ringleader " + ManualPage.release() + ". All processes shared one machine: " + ManualPage.machine()
+                + ".\n";
     }
 
     @Override
@@ -70,10 +92,11 @@ final class Failover implements Callable<Integer> {
         try {
             try (FaultTables tables = new FaultTables(isChosen, Duration.ofSeconds(seconds))) {
                 failures.addAll(tables.run(repeated(proxied)));
-                write("failover-proxies", proxied, tables.measured());
+                writeIntoManual(proxied, tables.measured());
                 failures.addAll(tables.run(repeated(direct)));
                 failures.addAll(tables.run(rings));
-                write("failover", Stream.concat(direct.stream(), rings.stream()).toList(), tables.measured());
+                writeOutsideManual(
+                        Stream.concat(direct.stream(), rings.stream()).toList(), tables.measured());
             }
             if (isChosen.test("overload")) {
                 failures.addAll(Overload.run());
