@@ -19,13 +19,18 @@ final class Transfers {
     private static final String PREFIX = "transfers: ";
     private static final long FAR_LINK_NANOS = 10_000_000;
     private static final int CLIENTS = 12;
+    private static final int HEAVY_CLIENTS = 48;
     private static final int MANY = 1_000;
     private static final int FEW = 4;
     /** The braces have a meaning only for this build. */
     private static final String TOGETHER = "{17}account";
 
     /** @param counts whether this build uses decr and incr. The other systems read first in any case */
-    private record Traffic(String name, long linkNanos, int accounts, boolean counts, String keyPrefix) {
+    private record Traffic(String name, long linkNanos, int accounts, boolean counts, String keyPrefix, int clients) {
+        Traffic(String name, long linkNanos, int accounts, boolean counts, String keyPrefix) {
+            this(name, linkNanos, accounts, counts, keyPrefix, CLIENTS);
+        }
+
         Traffic(String name, long linkNanos, int accounts, boolean counts) {
             this(name, linkNanos, accounts, counts, "account");
         }
@@ -54,6 +59,16 @@ final class Transfers {
             new Traffic("10 ms links, 4 accounts, incr", FAR_LINK_NANOS, FEW, true),
             new Traffic("10 ms links, 4 accounts, one partition key", FAR_LINK_NANOS, FEW, false, TOGETHER),
             new Traffic("10 ms links, 4 accounts, one partition key, incr", FAR_LINK_NANOS, FEW, true, TOGETHER));
+
+    /**
+     * Begins the warm-up. The measured loads are slow, so each of the six Java processes would need minutes to find the
+     * code that is worth compiling. So many clients also compete for keys, but still finish many transfers.
+     */
+    private static final List<Traffic> HEAVY_LOADS = List.of(
+            new Traffic("heavy", Zones.LINK_NANOS, MANY, false, "account", HEAVY_CLIENTS),
+            new Traffic("heavy, incr", Zones.LINK_NANOS, MANY, true, "account", HEAVY_CLIENTS),
+            new Traffic("heavy, one partition key", Zones.LINK_NANOS, MANY, false, TOGETHER, HEAVY_CLIENTS),
+            new Traffic("heavy, one partition key, incr", Zones.LINK_NANOS, MANY, true, TOGETHER, HEAVY_CLIENTS));
 
     static final List<Row> ROWS =
             LOADS.stream().flatMap(traffic -> traffic.rows().stream()).toList();
@@ -97,7 +112,11 @@ final class Transfers {
                 system.delay(Zones.LINK_NANOS, Zones.SYNC_NANOS);
                 turns.start(system);
                 // Every warm-up has the fast links, because Java compiles only code that runs often.
-                turns.warmUp(system, loads, traffic -> load(system, traffic, 0, traffic.accounts == FEW ? 0.1 : 2));
+                turns.warmUp(
+                        system,
+                        HEAVY_LOADS,
+                        loads,
+                        traffic -> load(system, traffic, 0, traffic.accounts == FEW ? 0.1 : 2));
             }
             // All rounds of a load follow each other, so the systems must adapt to slower links only once.
             for (Traffic traffic : loads) {
@@ -133,7 +152,7 @@ final class Transfers {
         try {
             return new TransferLoad(
                             client -> connect(system, client, counts), traffic.keyPrefix, accounts, System::nanoTime)
-                    .run(CLIENTS, seed, Turns.LEAD_IN_SECONDS, forSeconds);
+                    .run(traffic.clients, seed, Turns.LEAD_IN_SECONDS, forSeconds);
         } catch (IOException e) {
             throw new IOException(system.name + ", " + accounts + " accounts: " + e.getMessage(), e);
         }

@@ -97,12 +97,34 @@ final class Turns {
     /** Repeats the loads until Java's compilers stay quiet through all of them. Other systems get only the first load. */
     <L> void warmUp(Candidate system, List<L> loads, Step<L> send)
             throws IOException, InterruptedException, BenchException {
+        warmUp(system, List.of(), loads, send);
+    }
+
+    /**
+     * Like the other {@code warmUp}, but begins with heavy loads, for up to half of the limit. Java compiles a method
+     * after a number of calls, so heavy loads shorten the warm-up. Only {@code loads} decide whether the system is warm.
+     */
+    <L> void warmUp(Candidate system, List<L> heavyLoads, List<L> loads, Step<L> send)
+            throws IOException, InterruptedException, BenchException {
         giveTo(system);
         if (!system.runsJava()) {
             send.run(loads.get(0));
             return;
         }
         long begunNanos = System.nanoTime();
+        if (!heavyLoads.isEmpty()) {
+            repeatUntilQuiet(system, heavyLoads, send, begunNanos, warmUpLimitSeconds / 2);
+            Rounds.say(system.javaName() + ": the warm-up goes on with the loads that will be measured");
+        }
+        if (repeatUntilQuiet(system, loads, send, begunNanos, warmUpLimitSeconds) >= QUIET_PERCENT) {
+            stillCompiling.add(system.javaName());
+        }
+    }
+
+    /** Returns the compilers' share of the processor time during the last repetition, in percent. */
+    private static <L> double repeatUntilQuiet(
+            Candidate system, List<L> loads, Step<L> send, long begunNanos, double limitSeconds)
+            throws IOException, InterruptedException, BenchException {
         double percent;
         double seconds;
         do {
@@ -120,10 +142,8 @@ final class Turns {
             seconds = (System.nanoTime() - begunNanos) / 1e9;
             Rounds.say(system.javaName() + ": after " + Math.round(seconds) + " s of warm-up, the compilers take "
                     + Figures.number(percent) + " %");
-        } while (percent >= QUIET_PERCENT && seconds < warmUpLimitSeconds);
-        if (percent >= QUIET_PERCENT) {
-            stillCompiling.add(system.javaName());
-        }
+        } while (percent >= QUIET_PERCENT && seconds < limitSeconds);
+        return percent;
     }
 
     /** Gives a system the turn, runs a load, and records its {@link #conditions}. */
