@@ -38,28 +38,29 @@ def unit(name: str, script: str, user: str = "0", **more: object) -> Case:
     return replace(Case(name, f"-c '{script}'", "sh", user, {"RINGLEADER_DATA": "", "RINGLEADER_LISTEN": ""}), **more)
 
 
-README = "memcached -m 256 --cache-prefix ''"
+PURE_CACHE = "memcached -m 256 --cache-prefix ''"
 NODE = "--node 127.0.0.1:11211"
 TOOLS = (
     f"ringleader keys {NODE} --prefix gr | grep greeting",
     f"ringleader backup {NODE} --out - | grep -ac greeting",
 )
 OWN = [
-    Case("README, read-only root", README, is_read_only=True, tools=TOOLS),
-    Case("any uid with group 0, read-only root", README, user="1000680000:0", is_read_only=True, tools=TOOLS),
+    Case("cache, read-only root", PURE_CACHE, is_read_only=True, tools=TOOLS),
+    Case("any uid with group 0, read-only root", PURE_CACHE, user="1000680000:0", is_read_only=True, tools=TOOLS),
     Case(
         "proxy, read-only root",
         "sh -c 'memcached -p 11212 -m 16 --allow-proxies & exec ringleader proxy --servers 127.0.0.1:11212'",
         is_read_only=True,
     ),
     Case("entrypoint without flags", entrypoint="memcached"),
-    Case("user: memcache", README, user="memcache"),
-    Case("root with -u memcache", README + " -u memcache", user="0", tools=("grep 'Uid:.10001' /proc/1/status",)),
-    Case("root with -u nobody", README + " -u nobody", user="0", tools=("grep 'Uid:.65534' /proc/1/status",)),
+    Case("user: memcache", PURE_CACHE, user="memcache"),
+    Case("root with -u memcache", PURE_CACHE + " -u memcache", user="0", tools=("grep 'Uid:.10001' /proc/1/status",)),
+    Case("root with -u nobody", PURE_CACHE + " -u nobody", user="0", tools=("grep 'Uid:.65534' /proc/1/status",)),
     Case("directory of root", "--data /srv", user="1000", says="--data", change=("/srv", "/tmp/data")),
     Case("read-only directory", "--data /srv", user="0", is_read_only=True, says="--data", change=("/srv", "/var/lib/ringleader")),
 ]
 
+# as in docs/operations.md, "In a container"
 CACHE = "memcached -m 256 --cache-prefix pages: --flush-only-caches"
 # The kernel kills a node only now and then if a tool takes too much. So the test also limits the memory of the tool itself.
 SMALL_BACKUP = f"""ringleader backup {NODE} --out /var/lib/ringleader/backup &
@@ -67,7 +68,7 @@ SMALL_BACKUP = f"""ringleader backup {NODE} --out /var/lib/ringleader/backup &
     wait $! && echo "The backup took $((most / 1024)) MiB of memory." && ((most < 90 * 1024))"""
 LIMITS = [
     Case(
-        "limit: the README's cache is full, runs tools, and is killed",
+        "limit: the manual's cache is full, runs tools, and is killed",
         f"sh -c '{CACHE} -P /tmp/first.pid; exec {CACHE}'",
         memory_mib=700,
         tools=(
