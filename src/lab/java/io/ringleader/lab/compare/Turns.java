@@ -102,7 +102,8 @@ final class Turns {
 
     /**
      * Like the other {@code warmUp}, but begins with heavy loads, for up to half of the limit. Java compiles a method
-     * after a number of calls, so heavy loads shorten the warm-up. Only {@code loads} decide whether the system is warm.
+     * after a number of calls, so heavy loads shorten the warm-up. Only {@code loads} decide whether the system is
+     * warm.
      */
     <L> void warmUp(Candidate system, List<L> heavyLoads, List<L> loads, Step<L> send)
             throws IOException, InterruptedException, BenchException {
