@@ -3,7 +3,7 @@
  *
  * <p>Read {@code Subcommand} first, which is the base class, with {@code CommandFailedException}. You can read the
  * other classes in any order. {@code PlainWriter}, {@code TextTable} and {@code ProgressBar} write to the terminal,
- * {@code Input} and {@code Spool} handle files and pipes, and {@code Version}, {@code LogSettings} and
- * {@code ProcessTimes} are about the process.
+ * {@code KeyText} turns keys into text and back, {@code Input} and {@code Spool} handle files and pipes, and
+ * {@code Version}, {@code LogSettings} and {@code ProcessTimes} are about the process.
  */
 package io.ringleader.cli.common;

@@ -2,6 +2,7 @@ package io.ringleader.cli.keys;
 
 import io.ringleader.cli.client.ClusterOption;
 import io.ringleader.cli.client.Members;
+import io.ringleader.cli.common.KeyText;
 import io.ringleader.cli.common.ProgressBar;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ConfigException;

@@ -1,6 +1,7 @@
 package io.ringleader.cli.keys;
 
 import io.ringleader.cli.client.ClusterOption;
+import io.ringleader.cli.common.KeyText;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.config.ConfigException;

@@ -3,6 +3,5 @@
  *
  * <p>Read {@code KeyList} first, from which both commands get the keys. Then read {@code KeysCommand} with
  * {@code Prefixes} and {@code Totals}, which add up the memory, and {@code DeleteCommand} with {@code Deletion}.
- * {@code KeyText} turns keys into text and back.
  */
 package io.ringleader.cli.keys;

@@ -3,6 +3,7 @@ package io.ringleader.cli.keys;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.cli.common.KeyText;
 import io.ringleader.store.item.Item;
 import io.ringleader.store.item.KeyRecord;
 import java.util.ArrayList;

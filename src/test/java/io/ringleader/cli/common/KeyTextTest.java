@@ -1,4 +1,4 @@
-package io.ringleader.cli.keys;
+package io.ringleader.cli.common;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

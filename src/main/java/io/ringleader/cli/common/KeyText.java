@@ -1,4 +1,4 @@
-package io.ringleader.cli.keys;
+package io.ringleader.cli.common;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * Keys as text for a terminal. A binary client can store any bytes as a key, so {@code \x20} stands for a byte that
  * cannot be printed as part of a word. {@link #parse} accepts each text of {@link #of}.
  */
-final class KeyText {
+public final class KeyText {
     private static final Pattern ESCAPE = Pattern.compile("\\\\x(\\p{XDigit}{2})");
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Z}]|\\\\(?=x)");
     private static final Pattern UNPRINTABLE_IN_ASCII = Pattern.compile("[^!-~]|\\\\(?=x)");
@@ -19,7 +19,7 @@ final class KeyText {
 
     private KeyText() {}
 
-    static String of(byte[] key) {
+    public static String of(byte[] key) {
         String text = new String(key, StandardCharsets.UTF_8);
         boolean isUtf8 = Arrays.equals(text.getBytes(StandardCharsets.UTF_8), key);
         var charset = isUtf8 ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
@@ -29,7 +29,7 @@ final class KeyText {
                         Matcher.quoteReplacement(HEX.formatHex(found.group().getBytes(charset))));
     }
 
-    static byte[] parse(String text) {
+    public static byte[] parse(String text) {
         ByteArrayOutputStream key = new ByteArrayOutputStream();
         Matcher escape = ESCAPE.matcher(text);
         int from = 0;
