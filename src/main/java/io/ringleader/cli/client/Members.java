@@ -94,9 +94,7 @@ public record Members(Optional<String> name, List<NodeTarget> given, Optional<St
     }
 
     private Found find(List<NodeReport> reports) throws InterruptedException {
-        RingRecord ring = NodeReport.ringOf(reports)
-                .orElseThrow(() -> new CommandFailedException("no node knows the ring: "
-                        + reports.stream().map(Members::whyNoRing).collect(Collectors.joining("; "))));
+        RingRecord ring = requireRing(reports);
         String cluster = nameOf(reports);
         Map<Integer, NodeTarget> nodes = new TreeMap<>();
         given.stream().filter(node -> node.id() != 0).forEach(node -> nodes.put(node.id(), node));
@@ -130,6 +128,13 @@ public record Members(Optional<String> name, List<NodeTarget> given, Optional<St
                 .toList();
         return NodeTarget.ask(answered, Optional.empty(), TIMEOUT_MILLIS).stream()
                 .anyMatch(direct -> reports.stream().anyMatch(direct::isOfSameProcess));
+    }
+
+    /** Returns the newest ring that any of the nodes knows, or ends the command with the reason of each node. */
+    public static RingRecord requireRing(List<NodeReport> reports) {
+        return NodeReport.ringOf(reports)
+                .orElseThrow(() -> new CommandFailedException("no node knows the ring: "
+                        + reports.stream().map(Members::whyNoRing).collect(Collectors.joining("; "))));
     }
 
     private static String whyNoRing(NodeReport node) {
