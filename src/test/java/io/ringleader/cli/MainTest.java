@@ -194,6 +194,25 @@ class MainTest extends CommandHarness {
     }
 
     @Test
+    void theHelpListsEachVisibleCommandInOneGroup() {
+        List<String> visible = List.copyOf(Main.commandLine().getHelp().subcommands().keySet());
+
+        run("--help");
+
+        assertThat(out.toString().lines().filter(line -> line.matches("  [a-z].*")))
+                .map(line -> line.strip().split(" ")[0])
+                .as("the commands in CommandGroups")
+                .containsExactlyInAnyOrderElementsOf(visible);
+    }
+
+    @Test
+    void theHelpGroupsTheCommandsByTask() {
+        run("--help");
+
+        assertThat(out.toString()).containsSubsequence("\nRun:\n", "  serve ", "\nLook:\n", "  status ", "\nChange");
+    }
+
+    @Test
     void calledWithoutACommandItShowsTheUsage() {
         assertThat(run()).isEqualTo(2);
         assertThat(err.toString()).contains("Usage: ringleader");
