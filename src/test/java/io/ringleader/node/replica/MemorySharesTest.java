@@ -239,6 +239,15 @@ class MemorySharesTest {
         assertThat(shares.partitionsOn(4)).isEmpty();
     }
 
+    /** The ring assigns partition 1 to this node, but the replica has not arrived yet. */
+    @Test
+    void aPartitionOfUnknownSizeCountsAsAnAveragePartition() {
+        Ring ring = Ring.build(List.of(1, 2, 3), 2, 3, 16, 1.25);
+        MemoryShares shares = new MemoryShares(1, MUCH, 0, ring, List.of(follower(0)));
+        shares.onOwnSizes(Map.of(0, LITTLE), new HeapUse(0, 0, 0));
+        assertThat(shares.assumedSize(1)).isEqualTo(LITTLE);
+    }
+
     /** Counts how often {@link MemoryShares} goes through all groups of the node. */
     private static final class CountedGroups extends ArrayList<PartitionGroup> {
         private static final long serialVersionUID = 1;
