@@ -80,6 +80,7 @@ public final class Simulation {
     private static final String REVERT_NOTICED = Coverage.MARK + "a node notices that it was reverted";
 
     private static final String EVICTS = Coverage.MARK + "a leader evicts items";
+    private static final String WAITS = Coverage.MARK + "a write waits for evictions";
     private static final String SILENT = Coverage.MARK + "a node counts on no evictions of a silent partition";
 
     private final Plan plan;
@@ -132,6 +133,8 @@ public final class Simulation {
             }
             if (what.equals(EVICTS)) {
                 answers.onEviction();
+            } else if (what.equals(WAITS)) {
+                answers.onWaitingWrite();
             } else if (what.equals(SILENT)) {
                 answers.onSilentPartition();
             } else if (what.equals(Proxies.FENCING)) {

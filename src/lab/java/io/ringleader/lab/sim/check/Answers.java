@@ -125,6 +125,11 @@ public final class Answers {
         refusals.onEviction();
     }
 
+    /** Called when a write begins to wait for evictions. */
+    public void onWaitingWrite() {
+        refusals.onWaitingWrite();
+    }
+
     /** Called at least once a second while a node counts on no evictions of some partition. */
     public void onSilentPartition() {
         refusals.onSilentPartition();
