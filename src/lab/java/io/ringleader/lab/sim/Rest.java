@@ -3,7 +3,9 @@ package io.ringleader.lab.sim;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.summarizingLong;
 
+import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.status.NodeFacts.Queue;
+import io.ringleader.node.transaction.TransactionResolver;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -58,7 +60,17 @@ record Rest(SimCluster cluster) {
 
     /** This may take long: a transaction ends only when all participants are connected and know its outcome. */
     void awaitNothingUnfinished() {
-        await("", this::unfinished, 2 * cluster.options().commandTimeoutMillis + 10_000);
+        await("", this::unfinished, 2 * cluster.options().commandTimeoutMillis + 10_000 + backlogMillis());
+    }
+
+    /** A node ends a limited number of transactions per report of its store. The simulator may shrink this limit. */
+    private long backlogMillis() {
+        int records = cluster.nodes().stream()
+                .filter(cluster::isUp)
+                .mapToInt(node -> cluster.probe(node).store().unfinishedCount())
+                .max()
+                .orElse(0);
+        return records / TransactionResolver.underWayMax() * StoreHost.TRANSACTIONS_NANOS / 1_000_000;
     }
 
     private void await(String check, Supplier<String> wrong, long millis) {

@@ -64,6 +64,11 @@ public final class TransactionResolver implements ClusterListener {
         this.timeoutMillis = timeoutMillis;
     }
 
+    /** Returns how many transactions a node ends at once. The others wait for the next report of the store. */
+    public static int underWayMax() {
+        return Marks.size("transactions that a leader ends at once", 1, UNDER_WAY_MAX);
+    }
+
     /** Called before the loops run. */
     public void watch(Proxies linked) {
         proxies = linked;
@@ -88,7 +93,7 @@ public final class TransactionResolver implements ClusterListener {
         }
         for (Unsettled each : transactions) {
             long ageMillis = (clock.monotonicNanos() - seen.get(each.id())) / Clock.NANOS_PER_MILLI;
-            if (underWay.size() < Marks.size("transactions that a leader ends at once", 1, UNDER_WAY_MAX)
+            if (underWay.size() < underWayMax()
                     && !underWay.containsKey(each.id())
                     && isDue(each, ageMillis)) {
                 Marks.reached("a leader ends the transaction of another node");
