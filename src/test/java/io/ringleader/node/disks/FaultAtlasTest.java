@@ -7,7 +7,10 @@ import io.ringleader.lab.sim.FaultAtlas;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
+import io.ringleader.node.repartition.StockedCluster;
+import io.ringleader.ring.Ring;
 import io.ringleader.storage.DamagedFiles;
+import io.ringleader.store.command.Closure;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -37,6 +40,16 @@ class FaultAtlasTest {
         }
         assertThat(hits).as("every fault has happened").containsOnlyKeys(DiskFault.values());
         assertThat(refusals).as("starts that were refused").isGreaterThan(25);
+    }
+
+    /** Two nodes have no old partition, and are still learners of their new partitions when the command ends. */
+    @Test
+    void aNodeThatAwaitsTheOnlyReplicaOfANewPartitionMayNotBeDamaged() throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(7, 1);
+        FaultAtlas atlas = new FaultAtlas(cluster);
+        Ring ring = cluster.repartition(new Closure(16, false)).ring().ring();
+        atlas.look();
+        assertThat(cluster.nodes()).allMatch(node -> atlas.mayDamage(node) == (ring.replicaCount(node) == 0));
     }
 
     /** Runs one seed. Damages one node at a time, and then waits until all replicas are equal again. */

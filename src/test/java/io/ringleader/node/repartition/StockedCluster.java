@@ -64,7 +64,7 @@ public final class StockedCluster extends OneThreadCluster {
                         .ifPresent(Runnable::run));
     }
 
-    Repartition.Outcome repartition(Closure target, Integer... without) throws InterruptedException {
+    public Repartition.Outcome repartition(Closure target, Integer... without) throws InterruptedException {
         Repartition command = command(target, config().peerSecret(), without);
         command.plan();
         return command.carryOut();
