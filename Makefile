@@ -35,8 +35,8 @@ test-classes:
 ##@ Run
 
 # exec: Ctrl-C goes to the program itself, which stops its nodes and ends without an error
-run: build ## Run a cluster and a proxy on this machine until Ctrl-C (ARGS="--nodes 5")
-	@exec bin/ringleader local $(if $(findstring --proxy,$(ARGS)),,--proxy) $(ARGS)
+run: build ## Run a cluster and a proxy on this machine until Ctrl-C (ARGS="--nodes 5"; ARGS=--quiet=false shows the logs)
+	@exec bin/ringleader local $(if $(findstring --proxy,$(ARGS)),,--proxy) $(if $(findstring --quiet,$(ARGS)),,--quiet) $(ARGS)
 
 build: $(JAR) target/ringleader.jsa ## Make target/ringleader.jar, without tests
 

@@ -137,6 +137,7 @@ class LocalIT {
         assertThat(first.output().lines().filter(line -> line.contains("Stopping.")))
                 .hasSize(2);
         assertThat(first.output()).doesNotContain("is killed", "ERROR", "px |");
+        assertThat(data.resolve("logs")).doesNotExist();
 
         String file = Files.readString(data.resolve("cluster.toml"));
         Run second = new Run("second", "--restart", "--proxy");
@@ -165,6 +166,20 @@ class LocalIT {
         try (SocketClient client = new SocketClient(port)) {
             assertThat(client.get("hello")).contains("world");
         }
+    }
+
+    @Test
+    void aQuietRunPrintsTheBannerAndOneLineForEachStopAndReturn() throws IOException {
+        Run run = new Run("quiet", "--quiet", "--proxy", "--restart", "--partitions=2", "--base-port=" + basePort);
+        run.awaitBanner();
+        kill(run.pid(1));
+        run.awaitLine("node 1 .* is back");
+        kill(Long.parseLong(run.output().replaceFirst("(?s).*  proxy +\\S+ +pid (\\d+).*", "$1")));
+        run.awaitLine("The proxy .* is back");
+        assertThat(run.stop()).isZero();
+        assertThat(run.output()).startsWith("\nThe cluster is ready.");
+        assertThat(run.output().replaceFirst("(?s).*cat <&3'\n\n", "").lines()).hasSize(4);
+        assertThat(data.resolve("logs/node2.log")).content().contains("Stopping.");
     }
 
     @Test

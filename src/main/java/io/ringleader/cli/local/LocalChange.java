@@ -39,7 +39,9 @@ final class LocalChange {
             supervisor.awaitReady();
             RingClient client = new RingClient(cluster.config());
             RingRecord ring = apply(client);
-            Moves.await(client, cluster.formerRing(), ring, log::say);
+            log.sayIfQuiet("Replicas are moving, which needs all nodes of the new ring. The progress is in "
+                    + MergedLog.OWN_FILE + ".");
+            Moves.await(client, cluster.formerRing(), ring, log::sayDetail);
             supervisor.retire(cluster.leaving().stream().map(NodeConfig::id).toList());
             cluster.complete();
             List<Integer> nodes = ring.nodeIds();

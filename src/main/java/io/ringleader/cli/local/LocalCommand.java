@@ -3,11 +3,8 @@ package io.ringleader.cli.local;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.config.ClusterConfig;
-import io.ringleader.config.HostPort;
-import io.ringleader.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -77,6 +74,12 @@ public final class LocalCommand implements Callable<Integer> {
             description = "Also run a proxy, at the base port plus 3000. Its clients stay connected when a node dies.")
     private boolean hasProxy;
 
+    @Option(
+            names = "--quiet",
+            description = "Write the logs to files in DIR/logs. Print only the banner, failures of the start,"
+                    + " and a line when a node or the proxy stops or returns.")
+    private boolean isQuiet;
+
     @Override
     public Integer call() throws InterruptedException {
         LocalCluster.Flags flags =
@@ -85,7 +88,8 @@ public final class LocalCommand implements Callable<Integer> {
         cluster.requireFreePorts();
         cluster.save();
         boolean terminal = System.console() != null && System.getenv("NO_COLOR") == null;
-        MergedLog log = new MergedLog(System.out, terminal);
+        MergedLog log =
+                new MergedLog(System.out, terminal, isQuiet ? Optional.of(LogFiles.in(data)) : Optional.empty());
         Supervisor.Timing timing =
                 Supervisor.Timing.usual(cluster.config().timeouts().stopMillis());
         Optional<LocalProxy> proxy =
@@ -98,7 +102,8 @@ public final class LocalCommand implements Callable<Integer> {
                 log,
                 restart,
                 timing,
-                started -> finishStart(cluster, started, proxy));
+                started -> finishStart(cluster, started, proxy)
+                        .map(banner -> isQuiet ? banner.quiet(log.directory()) : banner.usual()));
         if (cluster.isChanging()) {
             Thread change = new Thread(new LocalChange(cluster, supervisor, log)::run, "change");
             change.setDaemon(true);
@@ -112,14 +117,18 @@ public final class LocalCommand implements Callable<Integer> {
      * Takes the last steps of the start, and returns the banner when all are done. The proxy starts only when the nodes serve,
      * because it would otherwise fill the log with warnings.
      */
-    private Optional<String> finishStart(
+    private Optional<LocalBanner> finishStart(
             LocalCluster cluster, List<SupervisedNode> started, Optional<LocalProxy> proxy) {
         if (!serves(cluster, started)) {
             return Optional.empty();
         }
         proxy.ifPresent(LocalProxy::start);
-        Optional<String> proxyLine = proxy.isPresent() ? proxy.get().bannerLine() : Optional.of("");
-        return proxyLine.map(line -> banner(started, line, data));
+        Optional<LocalBanner.Row> proxyRow = proxy.flatMap(LocalProxy::bannerRow);
+        if (proxy.isPresent() && proxyRow.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new LocalBanner(started.stream().map(LocalBanner.Row::ofNode).toList(), proxyRow, data));
     }
 
     /** Stops all processes. Called when the virtual machine stops, for example because of Ctrl-C or SIGTERM. */
@@ -166,32 +175,5 @@ public final class LocalCommand implements Callable<Integer> {
                         .allMatch(report -> report.isUp()
                                 && (!report.sendsClientsAway()
                                         || IntStream.range(0, partitions).noneMatch(report::hasReplica)));
-    }
-
-    private static String banner(List<SupervisedNode> nodes, String proxyLine, Path data) {
-        StringBuilder text = new StringBuilder("\nThe cluster is ready. Ctrl-C stops it; the data stays.\n\n");
-        for (SupervisedNode node : nodes) {
-            NodeConfig config = node.config;
-            String pid = node.isRunning() ? "pid " + node.process.pid() : "not running";
-            text.append(String.format(Locale.ROOT, "  node %-3d %-22s %s%n", config.id(), config.client(), pid));
-        }
-        text.append(proxyLine);
-        List<NodeConfig> running = nodes.stream()
-                .filter(SupervisedNode::isRunning)
-                .map(node -> node.config)
-                .toList();
-        running.stream()
-                .flatMap(node -> node.httpToReach().stream())
-                .findFirst()
-                .ifPresent(address -> text.append("\n  see it at http://" + address + "/\n"));
-        text.append("\n  data in ").append(data.toAbsolutePath().normalize()).append("\n");
-        if (!running.isEmpty()) {
-            HostPort client = running.get(0).client();
-            String host = client.isWildcard() ? "127.0.0.1" : client.host();
-            // the example needs only bash, because many machines have neither telnet nor nc
-            text.append("\nStore a value and read it back:\n\n  bash -c 'exec 3<>/dev/tcp/" + host + "/" + client.port()
-                    + "; printf \"set hello 0 0 5\\r\\nworld\\r\\nget hello\\r\\nquit\\r\\n\" >&3; cat <&3'\n");
-        }
-        return text.toString();
     }
 }

@@ -9,7 +9,6 @@ import io.ringleader.loop.Reason;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +33,9 @@ final class LocalProxy {
     /** Null before the first start. */
     private volatile Process process;
 
+    /** Whether {@link #process} has answered a command. */
+    private volatile boolean hasServed;
+
     private volatile boolean hasFailed;
     private long startNanos;
 
@@ -53,14 +55,17 @@ final class LocalProxy {
         }
     }
 
-    /** Returns the line for the banner; empty while the proxy starts. Called by the thread that has called {@link #start}. */
-    Optional<String> bannerLine() {
-        boolean isRunning = process != null && process.isAlive();
-        if (!hasFailed && System.nanoTime() - startNanos < START_MAX_NANOS && !(isRunning && serves())) {
-            return Optional.empty();
+    /** Returns the row for the banner; empty while the proxy starts. Called by the thread that has called {@link #start}. */
+    Optional<LocalBanner.Row> bannerRow() {
+        if (!hasFailed && !hasServed) {
+            if (System.nanoTime() - startNanos < START_MAX_NANOS) {
+                return Optional.empty();
+            }
+            log.showWarnings(MergedLog.PROXY);
+            log.sayIfQuiet("The proxy does not answer yet.");
         }
-        String state = isRunning ? "pid " + process.pid() : "not running";
-        return Optional.of(String.format(Locale.ROOT, "  proxy    %-22s %s%n", HOST + ":" + port, state));
+        Optional<Long> pid = Optional.ofNullable(process).filter(Process::isAlive).map(Process::pid);
+        return Optional.of(LocalBanner.Row.ofProxy(HOST, port, pid));
     }
 
     private boolean serves() {
@@ -81,6 +86,9 @@ final class LocalProxy {
                 // Ctrl-C may end the proxy before this process notices the signal.
                 if (!stopAsked.await(timing.signalSpreadMillis(), TimeUnit.MILLISECONDS)) {
                     pauseMillis = timing.backoffMillis(pauseMillis, System.nanoTime() - begunNanos);
+                    if (!hasServed) {
+                        log.showWarnings(MergedLog.PROXY);
+                    }
                     log.say("The proxy (pid " + process.pid() + ") ended with " + Supervisor.describeExit(code)
                             + ". Starting it again in " + pauseMillis + " ms.");
                     hasFailed = true;
@@ -100,11 +108,20 @@ final class LocalProxy {
             throw new IOException("the highest port is " + LocalCluster.MAX_PORT);
         }
         LocalCluster.bindBriefly(new HostPort(HOST, port));
+        hasServed = false;
         process = NodeCommand.ofLauncher(arguments()).redirectErrorStream(true).start();
         if (stopAsked.getCount() == 0) {
             process.toHandle().destroy(); // stop() may have seen the previous process
         }
-        log.copy(MergedLog.PROXY, process.getInputStream());
+        Thread copier = log.startCopying(MergedLog.PROXY, process);
+        while (!hasServed && !process.waitFor(timing.probeMillis(), TimeUnit.MILLISECONDS)) {
+            hasServed = serves();
+        }
+        if (hasServed && hasFailed) {
+            log.sayIfQuiet(
+                    "The proxy (pid " + process.pid() + ") is back and accepts clients at " + HOST + ":" + port + ".");
+        }
+        copier.join();
         return process.waitFor();
     }
 

@@ -23,8 +23,11 @@ final class SupervisedNode {
     /** Copies the output of {@link #process} until it ends. */
     Thread copier;
 
-    /** Whether {@link #process} has accepted a connection at its client port. */
+    /** Whether {@link #process}, or the process that the user has started instead, accepts clients. */
     boolean accepts;
+
+    /** Whether the node is gone, and the user was told how to start it by hand. */
+    boolean isLeftToUser;
 
     long startedAtNanos;
     long restartAtNanos = System.nanoTime();

@@ -32,6 +32,7 @@ final class Supervisor {
      * @param backoffMaxMillis longest pause before a restart
      * @param soonMillis if a node dies within this time after its start, its next pause is twice as long. After a
      *     longer run, the pause is {@code backoffFirstMillis} again
+     * @param slowStartMillis if the cluster is not ready after this time, a quiet log shows the warnings of the nodes
      */
     record Timing(
             long probeMillis,
@@ -39,12 +40,13 @@ final class Supervisor {
             long stopMillis,
             long backoffFirstMillis,
             long backoffMaxMillis,
-            long soonMillis) {
+            long soonMillis,
+            long slowStartMillis) {
         /**
          * @param leaveMillis how long a stopping node may take to transfer its leaderships and to answer its clients
          */
         static Timing usual(long leaveMillis) {
-            return new Timing(100, 500, 10_000 + leaveMillis, 500, 30_000, 10_000);
+            return new Timing(100, 500, 10_000 + leaveMillis, 500, 30_000, 10_000, 20_000);
         }
 
         /** Returns the pause before a restart, from the previous pause (0 if there was none) and the length of the run. */
@@ -62,6 +64,9 @@ final class Supervisor {
 
     private static final int CONNECT_TIMEOUT_MILLIS = 500;
 
+    /** A node that the user has started is probed only in one of this many rounds, because it counts connections. */
+    private static final int ROUNDS_PER_PROBE_BY_HAND = 10;
+
     private final List<SupervisedNode> nodes;
     private final Function<NodeConfig, List<String>> commands;
     private final Function<NodeConfig, String> byHand;
@@ -72,6 +77,9 @@ final class Supervisor {
     private final CountDownLatch stopAsked = new CountDownLatch(1);
     private final CountDownLatch ready = new CountDownLatch(1);
     private final CountDownLatch finished = new CountDownLatch(1);
+    private final long begunNanos = System.nanoTime();
+    private boolean isSlowStartReported;
+    private long rounds;
 
     /**
      * @param commands returns the command line that runs a node. The process of the node must write its log to standard
@@ -117,7 +125,10 @@ final class Supervisor {
     synchronized void retire(List<Integer> ids) throws InterruptedException {
         List<SupervisedNode> retired =
                 nodes.stream().filter(node -> ids.contains(node.config.id())).toList();
-        retired.forEach(node -> node.state = State.GONE);
+        for (SupervisedNode node : retired) {
+            node.state = State.GONE;
+            node.isLeftToUser = false;
+        }
         end(retired);
     }
 
@@ -159,6 +170,31 @@ final class Supervisor {
             }
         }
         probe();
+        if (log.isQuiet()) {
+            reportSlowStart();
+            if (rounds++ % ROUNDS_PER_PROBE_BY_HAND == 0) {
+                nodes.stream().filter(node -> node.isLeftToUser).forEach(this::probeStartedByHand);
+            }
+        }
+    }
+
+    private void reportSlowStart() {
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
+        if (!isReady() && !isSlowStartReported && millis >= timing.slowStartMillis) {
+            isSlowStartReported = true;
+            nodes.forEach(node -> log.showWarnings(node.config.id()));
+            log.say("The cluster is not ready after " + millis / 1_000 + " s. The start goes on; the logs are in "
+                    + log.directory() + ".");
+        }
+    }
+
+    private void probeStartedByHand(SupervisedNode node) {
+        boolean accepts = accepts(node.address());
+        if (accepts != node.accepts) {
+            node.accepts = accepts;
+            log.say("node " + node.config.id() + " (started by hand) "
+                    + (accepts ? "is back and accepts clients at " + node.config.client() + "." : "has stopped."));
+        }
     }
 
     /**
@@ -180,41 +216,49 @@ final class Supervisor {
         } catch (IOException e) {
             node.process = null;
             node.copier = null;
-            afterDeath(node, "node " + node.config.id() + " could not be started: " + e.getMessage(), restart);
+            log.say(afterDeath(node, node + " could not be started: " + e.getMessage(), restart));
             return;
         }
         node.state = State.RUNNING;
-        Process process = node.process;
-        node.copier = new Thread(() -> log.copy(node.config.id(), process.getInputStream()), "log of " + node);
-        node.copier.setDaemon(true);
-        node.copier.start();
+        node.copier = log.startCopying(node.config.id(), node.process);
     }
 
     private void died(SupervisedNode node) throws InterruptedException {
         awaitOutput(node);
+        if (!isReady() || !node.accepts) {
+            log.showWarnings(node.config.id()); // the start has failed
+        }
+        node.accepts = false;
         double seconds = (System.nanoTime() - node.startedAtNanos) / 1e9;
         int code = node.process.exitValue();
         String end = String.format(Locale.ROOT, "%s died after %.1f s with %s", node, seconds, describeExit(code));
         // With this exit code, never restart the node. For example, its disk may have lost a write, so the node must
         // not continue with this disk.
-        afterDeath(node, end, restart && code != NodeProcess.EXIT_LOOP_FAILED);
-        if (!restart && code != NodeProcess.EXIT_LOOP_FAILED && nodes.stream().anyMatch(SupervisedNode::isRunning)) {
+        boolean mayRun = code != NodeProcess.EXIT_LOOP_FAILED;
+        String message = afterDeath(node, end, restart && mayRun);
+        node.isLeftToUser = !restart && mayRun && nodes.stream().anyMatch(SupervisedNode::isRunning);
+        if (!node.isLeftToUser) {
+            log.say(message);
+        } else if (log.isQuiet()) {
+            log.say(message + " To start it again: " + byHand.apply(node.config));
+        } else {
+            log.say(message);
             log.sayPlain("\nTo start node " + node.config.id() + " again, run this in another terminal:\n\n  "
                     + byHand.apply(node.config) + "\n");
         }
     }
 
-    private void afterDeath(SupervisedNode node, String what, boolean again) {
+    /** Gives the node up or plans its restart, and returns the message for the user. */
+    private String afterDeath(SupervisedNode node, String what, boolean again) {
         if (!again) {
             node.state = State.GONE;
             boolean alone = nodes.stream().allMatch(other -> other.state == State.GONE);
-            log.say(what + (alone ? "." : ". The other nodes go on."));
-            return;
+            return what + (alone ? "." : ". The other nodes go on.");
         }
         node.backoffMillis = timing.backoffMillis(node.backoffMillis, System.nanoTime() - node.startedAtNanos);
         node.restartAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(node.backoffMillis);
         node.state = State.WAITING;
-        log.say(what + ". Starting it again in " + node.backoffMillis + " ms.");
+        return what + ". Starting it again in " + node.backoffMillis + " ms.";
     }
 
     static String describeExit(int code) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.it.Ports;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -17,14 +19,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the {@link Supervisor} with real processes. */
 @Timeout(120)
 @Tag("slow")
 class SupervisorTest {
-    private static final Supervisor.Timing FAST = new Supervisor.Timing(20, 100, 20_000, 10, 40, 60_000);
+    private static final long NEVER = Long.MAX_VALUE;
+    private static final Supervisor.Timing FAST = new Supervisor.Timing(20, 100, 20_000, 10, 40, 60_000, NEVER);
 
     private final Lines output = new Lines();
+    private Optional<LogFiles> files = Optional.empty();
     private Supervisor supervisor;
     private CompletableFuture<Boolean> running;
 
@@ -77,7 +82,7 @@ class SupervisorTest {
 
     @Test
     void aNodeStoppedByTheSameCtrlCIsNotReported() throws Exception {
-        Supervisor.Timing patient = new Supervisor.Timing(20, 60_000, 20_000, 10, 40, 60_000);
+        Supervisor.Timing patient = new Supervisor.Timing(20, 60_000, 20_000, 10, 40, 60_000, NEVER);
         start(true, patient, node -> FakeNode.shell("echo up; exit 130"), node(1));
         output.await("n1 \\| up");
         supervisor.stop();
@@ -95,7 +100,7 @@ class SupervisorTest {
 
     @Test
     void aNodeThatRanForLongIsStartedAgainAfterTheFirstWait() throws Exception {
-        Supervisor.Timing nothingIsSoon = new Supervisor.Timing(20, 100, 20_000, 10, 40, -1);
+        Supervisor.Timing nothingIsSoon = new Supervisor.Timing(20, 100, 20_000, 10, 40, -1, NEVER);
         start(true, nothingIsSoon, node -> FakeNode.shell("exit 4"), node(1));
         for (int i = 0; i < 3; i++) {
             output.await("Starting it again in 10 ms\\.");
@@ -113,7 +118,7 @@ class SupervisorTest {
 
     @Test
     void aNodeThatWillNotStopIsKilled() throws Exception {
-        Supervisor.Timing impatient = new Supervisor.Timing(20, 100, 200, 10, 40, 60_000);
+        Supervisor.Timing impatient = new Supervisor.Timing(20, 100, 200, 10, 40, 60_000, NEVER);
         start(false, impatient, node -> FakeNode.shell("trap '' TERM; echo stubborn; exec cat"), node(1));
         output.await("n1 \\| stubborn");
         supervisor.stop();
@@ -145,12 +150,55 @@ class SupervisorTest {
         assertThat(running.get(60, TimeUnit.SECONDS)).isFalse();
     }
 
+    @Test
+    void aQuietRunPrintsOnlyTheBanner(@TempDir Path data) throws Exception {
+        files = Optional.of(LogFiles.in(data));
+        start(false, FAST, FakeNode::command, node(1));
+        String pids = output.await("pids: .*").group();
+        supervisor.stop();
+        running.get(60, TimeUnit.SECONDS);
+        assertThat(output.all()).containsExactly("ready: 1", pids);
+        assertThat(data.resolve("logs/node1.log")).hasContent("starting\nstopping\n");
+    }
+
+    @Test
+    void aQuietRunShowsWhyANodeCannotStart(@TempDir Path data) throws Exception {
+        files = Optional.of(LogFiles.in(data));
+        start(false, FAST, node -> FakeNode.shell("echo no disk; exit 1"), node(1));
+        running.get(60, TimeUnit.SECONDS);
+        assertThat(output.all()).startsWith("n1 | no disk");
+    }
+
+    @Test
+    void aQuietRunShowsTheWarningsOfASlowStart(@TempDir Path data) throws Exception {
+        files = Optional.of(LogFiles.in(data));
+        Supervisor.Timing impatient = new Supervisor.Timing(20, 100, 20_000, 10, 40, 60_000, 2_000);
+        start(false, impatient, node -> FakeNode.shell("echo no peer; exec cat"), node(1));
+        output.await("n1 \\| no peer");
+        output.await("The cluster is not ready after \\d+ s.*/logs");
+    }
+
+    @Test
+    void aQuietRunPrintsOneLineForEachStopAndReturnOfANode(@TempDir Path data) throws Exception {
+        files = Optional.of(LogFiles.in(data));
+        NodeConfig first = node(1);
+        start(false, FAST, FakeNode::command, first, node(2));
+        long pid = Long.parseLong(output.await("pids: (\\d+)").group(1));
+        ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+        output.await("node 1 \\(pid " + pid + "\\) died .* To start it again: start 1$");
+        try (ServerSocket byHand = new ServerSocket(first.client().port(), 50, InetAddress.getLoopbackAddress())) {
+            output.await("node 1 \\(started by hand\\) is back .*:" + byHand.getLocalPort());
+        }
+        output.await("node 1 \\(started by hand\\) has stopped");
+        assertThat(output.all()).as("two lines of the banner, and three events").hasSize(5);
+    }
+
     private void start(
             boolean restart,
             Supervisor.Timing timing,
             Function<NodeConfig, List<String>> commands,
             NodeConfig... nodes) {
-        MergedLog log = new MergedLog(output.stream(), false);
+        MergedLog log = new MergedLog(output.stream(), false, files);
         supervisor = new Supervisor(
                 List.of(nodes), commands, node -> "start " + node.id(), log, restart, timing, SupervisorTest::banner);
         running = new CompletableFuture<>();
