@@ -46,7 +46,7 @@ final class Supervisor {
          * @param leaveMillis how long a stopping node may take to transfer its leaderships and to answer its clients
          */
         static Timing usual(long leaveMillis) {
-            return new Timing(100, 500, 10_000 + leaveMillis, 500, 30_000, 10_000, 20_000);
+            return new Timing(100, 500, 10_000 + leaveMillis, 500, 30_000, 10_000, 30_000);
         }
 
         /** Returns the pause before a restart, from the previous pause (0 if there was none) and the length of the run. */
