@@ -177,7 +177,10 @@ class LocalIT {
         kill(Long.parseLong(run.output().replaceFirst("(?s).*  proxy +\\S+ +pid (\\d+).*", "$1")));
         run.awaitLine("The proxy .* is back");
         assertThat(run.stop()).isZero();
-        assertThat(run.output()).startsWith("\nThe cluster is ready.");
+        assertThat(run.output().replaceFirst("(?s).*The cluster is not ready after [^\n]*\n", ""))
+                .as("only the report of a slow start may precede the banner")
+                .startsWith("\nThe cluster is ready.")
+                .doesNotContain(" INFO ");
         assertThat(run.output().replaceFirst("(?s).*cat <&3'\n\n", "").lines()).hasSize(4);
         assertThat(data.resolve("logs/node2.log")).content().contains("Stopping.");
     }

@@ -55,7 +55,7 @@ final class LocalProxy {
         }
     }
 
-    /** Returns the row for the banner; empty while the proxy starts. Called by the thread that has called {@link #start}. */
+    /** Returns the row for the banner; empty while the proxy starts. Only the caller of {@link #start} may call it. */
     Optional<LocalBanner.Row> bannerRow() {
         if (!hasFailed && !hasServed) {
             if (System.nanoTime() - startNanos < START_MAX_NANOS) {

@@ -135,7 +135,8 @@ final class MergedLog {
         } catch (IOException e) {
             // If the process was killed, reading may fail instead of reaching the end of the stream. In both cases, all
             // output of the process has been read.
-            sayDetail("The output of " + (nodeId == PROXY ? "the proxy" : "node " + nodeId) + " ended: " + e.getMessage());
+            String name = nodeId == PROXY ? "the proxy" : "node " + nodeId;
+            sayDetail("The output of " + name + " ended: " + e.getMessage());
         }
         if (line.size() > 0) {
             write(nodeId, line);
