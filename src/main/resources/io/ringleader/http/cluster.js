@@ -15,7 +15,7 @@ const EVENT_TEXTS = { leader: ' leads', candidate: ' stands for election', down:
 class Cluster {
   constructor() {
     this.name = '';
-    this.nodes = new Map(); // id to { id, up, reason, knownAt, heardAt, state }
+    this.nodes = new Map(); // id to { id, up, reason, knownAt, heardAt, changedAt, state }
     this.replicas = new Map(); // "node/partition" to what it told last
     this.events = []; // newest first: { at, kind, node, text, partitions, terms (by partition), reason }
     this.revision = 0;
@@ -23,7 +23,7 @@ class Cluster {
 
   node(id) {
     if (!this.nodes.has(id)) {
-      this.nodes.set(id, { id, up: null, reason: '', knownAt: 0, heardAt: 0, state: null });
+      this.nodes.set(id, { id, up: null, reason: '', knownAt: 0, heardAt: 0, changedAt: 0, state: null });
     }
     return this.nodes.get(id);
   }
@@ -91,14 +91,15 @@ class Cluster {
       return;
     }
     const partition = Number(event.partition);
+    const term = Number(event.term);
     const replica = this.replicas.get(node.id + '/' + partition);
     if (replica) { // the next state comes up to a fifth of a second later
-      Object.assign(replica, { role: event.role, term: Number(event.term), leader: Number(event.leader) });
+      Object.assign(replica, { role: event.role, term, leader: Number(event.leader) });
     }
     if (event.role === 'leader') {
-      this.tellElection(now, 'leader', node.id, { partition, term: Number(event.term) });
+      this.tellElection(now, 'leader', node.id, { partition, term });
     } else if (event.role === 'candidate') {
-      this.tellElection(now, 'candidate', node.id, { partition, reason: event.reason });
+      this.tellElection(now, 'candidate', node.id, { partition, term, reason: event.reason });
     }
   }
 
@@ -112,9 +113,11 @@ class Cluster {
       node.reason ||= 'it does not answer';
     }
     if (node.up !== null) {
-      this.tellReach(now, up ? 'up' : 'down', node.id, up ? '' : node.reason);
+      // The page often learns of a failure after the election that the failure has caused. So a node is down since its last message.
+      const hasJustSpoken = node.heardAt >= node.changedAt && now - node.heardAt < REMEMBERED_MILLIS;
+      this.tellReach(!up && hasJustSpoken ? node.heardAt : now, up ? 'up' : 'down', node.id, up ? '' : node.reason);
     }
-    node.up = up;
+    Object.assign(node, { up, changedAt: now });
   }
 
   /** A silent node may be slow, or have no HTTP port. So it is down only if no speaking node reaches it. */
@@ -158,16 +161,43 @@ class Cluster {
       this.removeFromLine(line, partition);
       line = undefined;
     }
-    line ??= lines.find((each) => Math.abs(at - each.at) < TOGETHER_MILLIS && !(term && each.terms[partition]));
-    line ??= this.addLine(at, kind, node);
+    if (!line) {
+      const place = this.placeOf(at, kind, partition, term);
+      line = this.events.slice(place.from, place.to).find((each) => lines.includes(each)
+        && Math.abs(place.at - each.at) < TOGETHER_MILLIS && !(term && each.terms[partition]));
+      line ??= this.addLine(place.at, kind, node, place.from);
+    }
     line.reason ||= reason;
     line.terms[partition] ||= term;
     line.partitions = Object.keys(line.terms).map(Number);
   }
 
-  addLine(at, kind, node) {
+  /**
+   * Returns the range of the list in which a step of an election belongs, and the step's time within this range. Raft gives
+   * the order: terms rise, and in each term the candidates come before the leader. Times cannot give the order, because
+   * they come from several clocks, and each node sends its events with its own delay.
+   */
+  placeOf(at, kind, partition, term) {
+    const order = this.events.map((line) => {
+      if (!term || !line.terms[partition]) {
+        return 0;
+      }
+      if (line.terms[partition] === term) {
+        return Number(line.kind === 'leader') - Number(kind === 'leader');
+      }
+      // Terms begin again if the cluster is created anew, so an old line may have a higher term.
+      return Math.abs(at - line.at) < REMEMBERED_MILLIS ? Math.sign(line.terms[partition] - term) : 0;
+    });
+    const from = order.lastIndexOf(1) + 1;
+    const to = order.includes(-1, from) ? order.indexOf(-1, from) : order.length;
+    return { from, to, at: Math.min(Math.max(at, this.events[to]?.at ?? at), this.events[from - 1]?.at ?? Infinity) };
+  }
+
+  /** Adds the line at its time, but not before the index "from". Of two lines with the same time, the new line is the later one. */
+  addLine(at, kind, node, from = 0) {
     const line = { at, kind, node, text: 'Node ' + node + EVENT_TEXTS[kind], partitions: [], terms: {}, reason: '' };
-    this.events = [line, ...this.events].sort((a, b) => b.at - a.at).slice(0, EVENTS_MAX);
+    const later = this.events.filter((each, index) => index < from || each.at > at);
+    this.events = [...later, line, ...this.events.slice(later.length)].slice(0, EVENTS_MAX);
     return line;
   }
 

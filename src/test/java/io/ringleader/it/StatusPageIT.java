@@ -195,6 +195,89 @@ class StatusPageIT {
                         cluster.events.map((event) => event.kind).join()""")).isEqualTo("down,up,down");
     }
 
+    @Test
+    void theStepsOfAnElectionKeepTheirOrderIfTheyArriveAtOnce() throws Exception {
+        assertThat(listedAfter("""
+                        role(2000, 1, 'candidate', 0, 4);
+                        role(2000, 1, 'leader', 0, 4);""")).containsExactly("1 candidate 0", "1 leader 0");
+    }
+
+    /** The second win is close enough to the first win to share its line, but the two candidacies are too far apart. */
+    @Test
+    void aWinDoesNotJoinALineBeforeItsCandidacy() throws Exception {
+        assertThat(listedAfter("""
+                        role(2000, 1, 'candidate', 0, 4);
+                        role(2400, 1, 'leader', 0, 4);
+                        role(3600, 1, 'candidate', 1, 4);
+                        role(3700, 1, 'leader', 1, 4);""")).containsExactly("1 candidate 0", "1 leader 0", "1 candidate 1", "1 leader 1");
+    }
+
+    @Test
+    void simultaneousElectionsShareTheirLines() throws Exception {
+        assertThat(listedAfter("""
+                        for (const partition of [0, 1]) {
+                          role(2000 + 100 * partition, 1, 'candidate', partition, 4);
+                          role(2050 + 100 * partition, 1, 'leader', partition, 4);
+                        }""")).containsExactly("1 candidate 0,1", "1 leader 0,1");
+    }
+
+    /** Node 3 remembers the win by its own clock, which is a minute behind. Like a node before 0.7.0, it sends no "terms". */
+    @Test
+    void aSlowClockDoesNotPutAWinBeforeItsCandidacy() throws Exception {
+        assertThat(listedAfter("""
+                        role(90000, 1, 'candidate', 0, 4);
+                        role(90010, 1, 'leader', 0, 4);
+                        const won = { at: 30020, kind: 'leader', node: 1, partitions: [0], detail: 'term 4: heard' };
+                        cluster.hear({ node: 3, past: [], events: [won] }, 91000);""")).containsExactly("1 candidate 0", "1 leader 0");
+    }
+
+    @Test
+    void aCandidacyThatArrivesLateIsListedBeforeTheNextTerm() throws Exception {
+        assertThat(listedAfter("""
+                        role(2000, 1, 'candidate', 0, 5);
+                        role(2000, 1, 'leader', 0, 5);
+                        role(2150, 3, 'candidate', 0, 4);""")).containsExactly("3 candidate 0", "1 candidate 0", "1 leader 0");
+    }
+
+    @Test
+    void anElectionOfANewClusterIsListedLastDespiteItsLowTerm() throws Exception {
+        assertThat(listedAfter("""
+                        role(2000, 1, 'leader', 0, 5);
+                        role(60000, 3, 'leader', 0, 1);""")).containsExactly("1 leader 0", "3 leader 0");
+    }
+
+    @Test
+    void aFailureIsListedBeforeTheElectionThatItHasCaused() throws Exception {
+        assertThat(listedAfter("""
+                        cluster.hear({ node: 2, others: [], partitions: [] }, 1900);
+                        cluster.hear({ node: 2, down: 'it has closed the connection' }, 2000);
+                        role(2100, 1, 'candidate', 0, 4);
+                        role(2100, 1, 'leader', 0, 4);
+                        cluster.hear({ node: 1, others: [{ node: 2, reached: false }], partitions: [0] }, 2110);
+                        cluster.look(2200);""")).containsExactly("2 down", "1 candidate 0", "1 leader 0");
+    }
+
+    /** Only the HTTP port of node 2 has failed at first. */
+    @Test
+    void aFailureIsNotDatedByAnOldMessage() throws Exception {
+        assertThat(afterOnlyNode1HasSpoken("""
+                        cluster.hear({ node: 2, others: [], partitions: [] }, 1900);
+                        cluster.hear({ node: 1, others: [{ node: 2, reached: false }], partitions: [0] }, 60000);
+                        cluster.look(60000);
+                        cluster.events.map((event) => event.text + ' at ' + event.at).join()""")).isEqualTo("Node 2 is down at 60000");
+    }
+
+    /** Returns the node, the kind and the partitions of each line that the page lists, from the oldest to the newest. */
+    private static String[] listedAfter(String statements) throws Exception {
+        Object lines = afterOnlyNode1HasSpoken("""
+                const role = (now, node, name, partition, term) =>
+                  cluster.hear({ node, event: `type=role partition=${partition} term=${term} role=${name}` }, now);
+                %s
+                cluster.events.map((line) => `${line.node} ${line.kind} ${line.partitions}`.trim()).reverse().join(';')
+                """.formatted(statements));
+        return lines.toString().split(";", -1);
+    }
+
     /** Evaluates an expression in the page, which has received the state of node 1 only. Node 2 leads the partition. */
     private static Object afterOnlyNode1HasSpoken(String expression) throws Exception {
         Optional<Path> program = Chromium.program();
