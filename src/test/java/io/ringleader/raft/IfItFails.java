@@ -10,7 +10,11 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(IfItFails.Explainer.class)
 public @interface IfItFails {
-    String value();
+    /** Texts that the message of the failure may contain. The last text is empty, so it fits every failure. */
+    String[] with();
+
+    /** The explanation for each of these texts. */
+    String[] say();
 
     /** Puts the explanation before the message of the failure. */
     final class Explainer implements TestExecutionExceptionHandler {
@@ -20,9 +24,12 @@ public @interface IfItFails {
             if (failure instanceof UnsupportedOperationException && failure.getMessage() != null) {
                 text = "The test needs a rule that is still missing. " + failure.getMessage();
             } else {
-                text = context.getRequiredTestMethod()
-                                .getAnnotation(IfItFails.class)
-                                .value() + "\n"
+                IfItFails annotation = context.getRequiredTestMethod().getAnnotation(IfItFails.class);
+                int first = 0;
+                while (!String.valueOf(failure.getMessage()).contains(annotation.with()[first])) {
+                    first++;
+                }
+                text = annotation.say()[first] + "\n"
                         + (failure instanceof AssertionError
                                 ? failure.getMessage()
                                 : "The test stopped at: " + failure);

@@ -46,7 +46,11 @@ class KnownSafetyBugsTest {
         assertThat(served).isEmpty();
         cluster.settle();
 
-        assertThat(served).containsExactly(new Effects.Read(1, 3));
+        assertThat(served)
+                .as("an answer")
+                .isNotEmpty()
+                .as("the read index")
+                .containsExactly(new Effects.Read(1, 3));
     }
 
     /**
@@ -122,7 +126,11 @@ class KnownSafetyBugsTest {
 
         node.receive("2>1 AppendEntries t2 after 1@1 [] commit 3");
 
-        assertThat(node.raft().commitIndex()).isEqualTo(1);
+        assertThat(node.raft().commitIndex())
+                .as("not too far")
+                .isLessThanOrEqualTo(1)
+                .as("far enough")
+                .isEqualTo(1);
         assertThat(node.appliedEntries()).isEqualTo("[1@1]");
     }
 
@@ -135,7 +143,11 @@ class KnownSafetyBugsTest {
 
         node.pass(Settings.HEARTBEAT);
 
-        assertThat(node.sent()).contains("1>2 Heartbeat t4 commit 3 round 0", "1>3 Heartbeat t4 commit 0 round 0");
+        assertThat(node.sent())
+                .as("not beyond the match")
+                .doesNotContain("1>3 Heartbeat t4 commit 3 round 0")
+                .as("the heartbeats")
+                .contains("1>2 Heartbeat t4 commit 3 round 0", "1>3 Heartbeat t4 commit 0 round 0");
     }
 
     /** ratis PR 1519: a follower answers a heartbeat, and the leader believes that the follower has the same log. */
@@ -159,7 +171,11 @@ class KnownSafetyBugsTest {
 
         node.receive("2>1 AppendEntries t2 after 1@1 [] commit 0");
 
-        assertThat(node.sent()).containsExactly("1>2 AppendReply t2 match 1");
+        assertThat(node.sent())
+                .as("not too far")
+                .noneMatch(reply -> reply.matches(".* match [2-9]"))
+                .as("the reply")
+                .containsExactly("1>2 AppendReply t2 match 1");
     }
 
     /** raft-java 57: a server sends its vote before the vote is durable, and forgets the vote in a crash. */
@@ -228,7 +244,7 @@ class KnownSafetyBugsTest {
 
         assertThat(node.raft().commitIndex()).isEqualTo(4);
         assertThat(node.log()).isEqualTo("[1@1 2@1 3@1 4@1]");
-        assertThat(node.sent()).containsExactly("1>2 SnapshotReply t1 2@1 installed");
+        assertThat(node.sent()).as("the reply").containsExactly("1>2 SnapshotReply t1 2@1 installed");
     }
 
     /**

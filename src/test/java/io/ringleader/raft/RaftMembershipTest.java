@@ -149,9 +149,9 @@ class RaftMembershipTest {
     /** §6: "Agreement (for elections and entry commitment) requires separate majorities from both". */
     @Test
     void aJointConfigurationCommitsWithMajoritiesOfBothHalves() {
-        assertThat(commitsWith(2, 3)).isFalse();
-        assertThat(commitsWith(4, 5)).isFalse();
-        assertThat(commitsWith(2, 4)).isTrue();
+        assertThat(commitsWith(2, 3)).as("only the old voters").isFalse();
+        assertThat(commitsWith(4, 5)).as("only the new voters").isFalse();
+        assertThat(commitsWith(2, 4)).as("both majorities").isTrue();
     }
 
     private static boolean commitsWith(long one, long other) {
@@ -163,9 +163,9 @@ class RaftMembershipTest {
 
     @Test
     void aJointConfigurationElectsWithMajoritiesOfBothHalves() {
-        assertThat(isElectedBy(2, 3)).isFalse();
-        assertThat(isElectedBy(4, 5)).isFalse();
-        assertThat(isElectedBy(2, 4)).isTrue();
+        assertThat(isElectedBy(2, 3)).as("only the old voters").isFalse();
+        assertThat(isElectedBy(4, 5)).as("only the new voters").isFalse();
+        assertThat(isElectedBy(2, 4)).as("both majorities").isTrue();
     }
 
     private static boolean isElectedBy(long one, long other) {
@@ -180,9 +180,9 @@ class RaftMembershipTest {
 
     @Test
     void aJointConfigurationConfirmsReadsWithMajoritiesOfBothHalves() {
-        assertThat(readsWith(2, 3)).isFalse();
-        assertThat(readsWith(4, 5)).isFalse();
-        assertThat(readsWith(2, 4)).isTrue();
+        assertThat(readsWith(2, 3)).as("only the old voters").isFalse();
+        assertThat(readsWith(4, 5)).as("only the new voters").isFalse();
+        assertThat(readsWith(2, 4)).as("both majorities").isTrue();
     }
 
     private static boolean readsWith(long one, long other) {
@@ -292,8 +292,8 @@ class RaftMembershipTest {
         cluster.changeVoters(1, List.of(2, 3, 4));
         cluster.settle();
 
-        assertThat(cluster.node(1)).isNull();
-        assertThat(cluster.leaders()).hasSize(1);
+        assertThat(cluster.leaders()).as("the leaders").hasSize(1);
+        assertThat(cluster.node(1)).as("the removed node").isNull();
     }
 
     /**

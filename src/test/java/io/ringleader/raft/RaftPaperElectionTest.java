@@ -43,7 +43,8 @@ class RaftPaperElectionTest {
         node.receive("2>1 AppendEntries t7 after 0@0 [] commit 0");
 
         assertThat(node.raft().term()).isEqualTo(7);
-        assertThat(node.node.disk.hardState()).isEqualTo(new HardState(7, HardState.NOBODY));
+        assertThat(node.node.disk.hardState().term()).isEqualTo(7);
+        assertThat(node.node.disk.hardState()).as("the vote").isEqualTo(new HardState(7, HardState.NOBODY));
     }
 
     /**
@@ -70,9 +71,10 @@ class RaftPaperElectionTest {
         node.receive("2>1 Heartbeat t4 commit 1 round 0");
         node.receive("2>1 RequestVote t4 log 9@4");
 
-        assertThat(node.log()).isEqualTo("[1@1]");
-        assertThat(node.raft().commitIndex()).isZero();
+        assertThat(node.log()).as("no effect").isEqualTo("[1@1]");
+        assertThat(node.raft().commitIndex()).as("no effect").isZero();
         assertThat(node.sent())
+                .as("the rejections")
                 .containsExactly(
                         "1>2 AppendReply t5 refused 0, log ends before 1",
                         "1>2 AppendReply t5 refused 0, log ends before 1",
@@ -112,6 +114,9 @@ class RaftPaperElectionTest {
         node.pass(Settings.HEARTBEAT);
 
         assertThat(node.sent())
+                .as("one for each follower")
+                .hasSize(2)
+                .as("the heartbeats")
                 .containsExactly("1>2 Heartbeat t1 commit 1 round 0", "1>3 Heartbeat t1 commit 1 round 0");
     }
 
@@ -140,8 +145,9 @@ class RaftPaperElectionTest {
 
         node.campaign();
 
-        assertThat(node.raft().role()).isEqualTo(Role.CANDIDATE);
-        assertThat(node.node.disk.hardState()).isEqualTo(new HardState(5, OneNode.ID));
+        assertThat(node.raft().role()).as("the role").isEqualTo(Role.CANDIDATE);
+        assertThat(node.node.disk.hardState().term()).as("the term").isEqualTo(5);
+        assertThat(node.node.disk.hardState()).as("the vote").isEqualTo(new HardState(5, OneNode.ID));
     }
 
     /** §5.2: "... and issues RequestVote RPCs in parallel to each of the other servers in the cluster." */
@@ -178,7 +184,9 @@ class RaftPaperElectionTest {
             node.receive(voter + ">1 VoteReply t1 yes");
         }
 
-        assertThat(node.raft().isLeader()).isEqualTo(wins);
+        assertThat(node.raft().isLeader())
+                .as(wins ? "a majority" : "no majority")
+                .isEqualTo(wins);
     }
 
     /** §5.2: a candidate needs votes "for the same term", so a vote of an earlier election does not count. */
@@ -202,7 +210,15 @@ class RaftPaperElectionTest {
         node.receive("3>1 RequestVote t1 log 0@0");
         node.receive("2>1 RequestVote t1 log 0@0");
 
-        assertThat(node.sent()).containsExactly("1>2 VoteReply t1 yes", "1>3 VoteReply t1 no", "1>2 VoteReply t1 yes");
+        assertThat(node.sent())
+                .as("no second vote")
+                .doesNotContain("1>3 VoteReply t1 yes")
+                .as("the first vote")
+                .contains("1>2 VoteReply t1 yes")
+                .as("a repeated request")
+                .doesNotContain("1>2 VoteReply t1 no")
+                .as("the replies")
+                .containsExactly("1>2 VoteReply t1 yes", "1>3 VoteReply t1 no", "1>2 VoteReply t1 yes");
     }
 
     /** Figure 2: votedFor is persistent, so a restart does not give a second vote. */
@@ -214,7 +230,11 @@ class RaftPaperElectionTest {
         node.restart();
         node.receive("3>1 RequestVote t1 log 0@0");
 
-        assertThat(node.sent()).containsExactly("1>3 VoteReply t1 no");
+        assertThat(node.sent())
+                .as("no second vote")
+                .doesNotContain("1>3 VoteReply t1 yes")
+                .as("the reply")
+                .containsExactly("1>3 VoteReply t1 no");
     }
 
     /**
@@ -302,7 +322,11 @@ class RaftPaperElectionTest {
 
         node.receive("2>1 RequestVote t5 log " + lastIndex + "@" + lastTerm);
 
-        assertThat(node.sent()).containsExactly("1>2 VoteReply t5 " + (granted ? "yes" : "no"));
+        assertThat(node.sent())
+                .as(granted ? "an up-to-date log" : "an older log")
+                .doesNotContain("1>2 VoteReply t5 " + (granted ? "no" : "yes"))
+                .as("the reply")
+                .containsExactly("1>2 VoteReply t5 " + (granted ? "yes" : "no"));
     }
 
     /** §5.4.1: the comparison includes entries that are only in the snapshot. */
@@ -313,7 +337,11 @@ class RaftPaperElectionTest {
         node.receive("2>1 RequestVote t5 log 4@1");
         node.receive("3>1 RequestVote t5 log 5@1");
 
-        assertThat(node.sent()).containsExactly("1>2 VoteReply t5 no", "1>3 VoteReply t5 yes");
+        assertThat(node.sent())
+                .as("an older log")
+                .doesNotContain("1>2 VoteReply t5 yes")
+                .as("an up-to-date log")
+                .containsExactly("1>2 VoteReply t5 no", "1>3 VoteReply t5 yes");
     }
 
     /** Figure 2: "If election timeout elapses without ... granting vote to candidate: convert to candidate". */
@@ -342,7 +370,7 @@ class RaftPaperElectionTest {
 
             boolean isGranted = node.sent().stream().anyMatch(reply -> reply.endsWith("yes"));
             assertThat(node.state().electionDeadlineNanos() != deadline)
-                    .as("the timer is reset by %s", request)
+                    .as(isGranted ? "a vote resets the timer" : "only a vote resets the timer")
                     .isEqualTo(isGranted);
         }
     }

@@ -60,7 +60,11 @@ class RaftPaperReplicationTest {
             node.matched(voter, 2);
         }
 
-        assertThat(node.raft().commitIndex()).isEqualTo(committed ? 2 : 1);
+        assertThat(node.raft().commitIndex())
+                .as("no majority")
+                .isLessThanOrEqualTo(committed ? 2 : 1)
+                .as("a majority")
+                .isEqualTo(committed ? 2 : 1);
         assertThat(node.node.appliedIndex()).isEqualTo(committed ? 2 : 1);
     }
 
@@ -102,10 +106,14 @@ class RaftPaperReplicationTest {
         OneNode node = OneNode.fresh(3);
 
         node.receive("2>1 AppendEntries t1 after 0@0 [1@1 2@1 3@1] commit 0");
-        assertThat(node.appliedEntries()).isEqualTo("[]");
+        assertThat(node.appliedEntries()).as("not too far").isEqualTo("[]");
         node.receive("2>1 AppendEntries t1 after 3@1 [] commit 2");
 
-        assertThat(node.appliedEntries()).isEqualTo("[1@1 2@1]");
+        assertThat(node.appliedEntries())
+                .as("not too far")
+                .doesNotContain("3@1")
+                .as("far enough")
+                .isEqualTo("[1@1 2@1]");
     }
 
     /**
@@ -145,10 +153,12 @@ class RaftPaperReplicationTest {
         node.receive(
                 "2>1 AppendEntries t3 after " + prevIndex + "@" + prevTerm + " [" + (prevIndex + 1) + "@3] commit 0");
 
-        String sent = node.sent().get(0);
-        assertThat(sent).contains(accepted ? "match " + (prevIndex + 1) : "refused " + prevIndex);
+        String sent = node.sent().stream().findFirst().orElse("no reply");
+        assertThat(sent)
+                .as(accepted ? "entries that fit" : "entries that do not fit")
+                .contains(accepted ? "match " + (prevIndex + 1) : "refused " + prevIndex);
         if (!accepted) {
-            assertThat(node.log()).isEqualTo("[1@1 2@2]");
+            assertThat(node.log()).as("the log after a refusal").isEqualTo("[1@1 2@2]");
         }
     }
 
@@ -163,7 +173,7 @@ class RaftPaperReplicationTest {
         node.receive("2>1 AppendEntries t4 after 2@1 [3@4] commit 0");
 
         assertThat(node.log()).isEqualTo("[1@1 2@1 3@4]");
-        assertThat(node.node.disk.lastIndex()).isEqualTo(3);
+        assertThat(node.node.disk.lastIndex()).as("the disk").isEqualTo(3);
     }
 
     /**
@@ -240,7 +250,10 @@ class RaftPaperReplicationTest {
 
         node.receive("2>1 AppendReply t7 refused 5, has t" + conflictTerm + " from " + conflictIndex);
 
-        assertThat(node.sentTo(2)).hasSize(1).first().asString().contains("after " + resumesAfter + " ");
+        assertThat(node.sentTo(2))
+                .as(conflictTerm == 2 ? "a term that the leader lacks" : "a term that the leader has")
+                .hasSize(1)
+                .allMatch(message -> message.contains("after " + resumesAfter + " "), "after " + resumesAfter);
     }
 
     /** §5.3: "a server never deletes committed entries". If a leader asks for it, the node must stop. */
@@ -251,6 +264,7 @@ class RaftPaperReplicationTest {
 
         assertThatThrownBy(() -> node.receive("3>1 AppendEntries t2 after 1@1 [2@2] commit 0"))
                 .isInstanceOf(InvariantViolation.class)
+                .as("the message of the error")
                 .hasMessageContaining("committed");
     }
 
@@ -262,10 +276,10 @@ class RaftPaperReplicationTest {
         node.matchedBy2And3(3);
         node.matched(4, 3);
         node.matched(5, 3);
-        assertThat(node.raft().commitIndex()).isZero();
+        assertThat(node.raft().commitIndex()).as("an earlier term").isZero();
         node.matchedBy2And3(4);
 
-        assertThat(node.raft().commitIndex()).isEqualTo(4);
+        assertThat(node.raft().commitIndex()).as("the own term").isEqualTo(4);
     }
 
     /** §5.5: "Raft RPCs are idempotent": a duplicated AppendEntries changes nothing, and gets the same reply. */
@@ -277,7 +291,9 @@ class RaftPaperReplicationTest {
         node.receive("2>1 AppendEntries t1 after 0@0 [1@1 2@1] commit 1");
 
         assertThat(node.log()).isEqualTo("[1@1 2@1]");
-        assertThat(node.sent()).containsExactly("1>2 AppendReply t1 match 2", "1>2 AppendReply t1 match 2");
+        assertThat(node.sent())
+                .as("the replies")
+                .containsExactly("1>2 AppendReply t1 match 2", "1>2 AppendReply t1 match 2");
     }
 
     /** Figure 2: "Updated on stable storage before responding to RPCs": only the acknowledgement waits for the disk. */
@@ -303,7 +319,11 @@ class RaftPaperReplicationTest {
 
         node.receive("2>1 AppendEntries t2 after 1@1 [] commit 9");
 
-        assertThat(node.raft().commitIndex()).isEqualTo(1);
+        assertThat(node.raft().commitIndex())
+                .as("not too far")
+                .isLessThanOrEqualTo(1)
+                .as("far enough")
+                .isEqualTo(1);
     }
 
     /**

@@ -124,7 +124,7 @@ class RaftPaperSnapshotTest {
         assertThat(node.raft().lastIndex()).isEqualTo(4);
         assertThat(node.raft().commitIndex()).isEqualTo(4);
         assertThat(node.node.appliedIndex()).isEqualTo(4);
-        assertThat(node.sent()).last().isEqualTo("1>2 SnapshotReply t3 4@1 installed");
+        assertThat(node.sent()).as("the reply").endsWith("1>2 SnapshotReply t3 4@1 installed");
     }
 
     /**
@@ -138,7 +138,7 @@ class RaftPaperSnapshotTest {
         chunks("2>1 InstallSnapshot t1 [1@1 2@1 3@1 4@1]").forEach(node::receive);
 
         assertThat(node.log()).isEqualTo("[5@1 6@1]");
-        assertThat(node.raft().commitIndex()).isEqualTo(4);
+        assertThat(node.raft().commitIndex()).as("the commit").isEqualTo(4);
         assertThat(node.node.disk.lastIndex()).isEqualTo(6);
     }
 
@@ -237,11 +237,15 @@ class RaftPaperSnapshotTest {
         node.sent();
 
         node.read(7);
-        assertThat(node.sentTo(2)).containsExactly("1>2 Heartbeat t1 commit 1 round 1");
+        assertThat(node.sentTo(2)).as("a new round").containsExactly("1>2 Heartbeat t1 commit 1 round 1");
         node.receive("2>1 HeartbeatReply t1 round 1");
-        assertThat(node.reads).isEmpty();
+        assertThat(node.reads).as("no majority").isEmpty();
         node.receive("3>1 HeartbeatReply t1 round 1");
 
-        assertThat(node.reads).containsExactly(new Effects.Read(7, 1));
+        assertThat(node.reads)
+                .as("a majority")
+                .isNotEmpty()
+                .as("the read index")
+                .containsExactly(new Effects.Read(7, 1));
     }
 }

@@ -228,7 +228,12 @@ class RaftThesisTest {
 
         node.receive("2>1 HeartbeatReply t1 round 1");
 
-        assertThat(node.reads).extracting(Effects.Read::readId).containsExactly(7L);
+        assertThat(node.reads)
+                .extracting(Effects.Read::readId)
+                .as("an earlier round")
+                .doesNotContain(8L)
+                .as("the own round")
+                .containsExactly(7L);
     }
 
     /**

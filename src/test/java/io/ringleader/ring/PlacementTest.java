@@ -46,7 +46,7 @@ class PlacementTest {
     @Test
     void theReplicasOfAPartitionAreOnDifferentNodes() {
         for (int[] nodes : place(4, Map.of(1, "a", 2, "a", 3, "a", 4, "a"), 16, 3, TOKENS, NO_BOUND)) {
-            assertThat(nodes).doesNotHaveDuplicates().doesNotContain(-1);
+            assertThat(nodes).as("all replicas").doesNotContain(-1).as("the nodes").doesNotHaveDuplicates();
         }
     }
 
@@ -54,6 +54,7 @@ class PlacementTest {
     void theReplicasOfAPartitionAreInDifferentZones() {
         Map<Integer, String> zones = Map.of(1, "a", 2, "a", 3, "b", 4, "b", 5, "c", 6, "c");
         for (int[] nodes : place(6, zones, 16, 3, TOKENS, NO_BOUND)) {
+            assertThat(nodes).as("all replicas").doesNotContain(-1);
             assertThat(Arrays.stream(nodes).mapToObj(node -> zones.get(node + 1)))
                     .containsExactlyInAnyOrder("a", "b", "c");
         }

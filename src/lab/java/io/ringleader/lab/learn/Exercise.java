@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,8 +29,12 @@ import java.util.stream.Stream;
  * teaches: what the reader learns
  * mutant: a mutant that breaks the rule, if there is one. The tests of the exercise must notice it. It may also be a
  *     level of "Break it yourself" in the page of {@code make play}
- * test: a {@link MethodName}. These three lines are there for each test that knows the rule
- * fails: what went wrong in the cluster if this test fails
+ * stops: in brackets a part of the message with which Raft's own checks may stop any of the tests, and then what went
+ *     wrong in this case
+ * test: a {@link MethodName}. These lines are there for each test that knows the rule
+ * fails: what went wrong in the cluster if this test fails. If the test can fail in several ways, each way has such a
+ *     line, which begins with the description of its assertion: "[a second vote]" for {@code as("a second vote")}. A
+ *     line without a description is for all other failures
  * see: for Raft, "level" and the title of a level that shows it, or "lesson" and the name of a script
  *
  * The task
@@ -48,27 +53,62 @@ record Exercise(
         List<String> mutants,
         List<Check> checks,
         String task) {
-    record Check(MethodName test, String fails, String see) {
+    record Check(MethodName test, List<String> stops, List<String> fails, String see) {
+        private static final String NO_DIAGNOSIS = "The test stopped before it could check the rule.";
+
         /** The fragment that opens the level or the lesson in the page. */
         String fragment() {
             String[] words = see.split(" ", 2);
             return "#" + words[0] + "/" + nameInAddresses(words[1]) + "/";
         }
 
-        /** What the reader sees if the test fails. */
-        String explanation() {
+        /**
+         * Returns what the reader may see, by the text that the message of the failure must contain. The first entry
+         * that fits counts. The text of the last entry is empty, so that entry fits every failure.
+         */
+        Map<String, String> explanations() {
+            Map<String, String> explanations = new LinkedHashMap<>();
+            for (String line : stops) {
+                explanations.put(line.substring(1, line.indexOf(']')), afterBrackets(line));
+            }
+            String otherwise = NO_DIAGNOSIS;
+            for (String line : fails) {
+                if (line.startsWith("[")) {
+                    explanations.put(line.substring(0, line.indexOf(']') + 1), afterBrackets(line));
+                } else {
+                    otherwise = line + whereShown();
+                }
+            }
+            explanations.put("", otherwise);
+            return explanations;
+        }
+
+        /** What the reader sees if the test fails with this message. */
+        String explanation(String message) {
+            return explanations().entrySet().stream()
+                    .filter(each -> message.contains(each.getKey()))
+                    .findFirst()
+                    .orElseThrow()
+                    .getValue();
+        }
+
+        private String afterBrackets(String line) {
+            return line.substring(line.indexOf(']') + 1).strip() + whereShown();
+        }
+
+        private String whereShown() {
             if (see.isEmpty()) {
-                return fails;
+                return "";
             }
             String where =
                     see.startsWith("level ") ? "The level \"" + see.substring("level ".length()) + "\"" : "A lesson";
-            return fails + " " + where + " shows it: play.html" + fragment();
+            return " " + where + " shows it: play.html" + fragment();
         }
     }
 
     static final Path LIST = Path.of("src/lab/course/exercises");
     private static final Set<String> REQUIRED = Set.of("section", "minutes", "method", "teaches", "test", "fails");
-    private static final Set<String> OPTIONAL = Set.of("from", "until", "draft", "with", "mutant", "see");
+    private static final Set<String> OPTIONAL = Set.of("from", "until", "draft", "with", "mutant", "stops", "see");
 
     /** All exercises in their order. */
     static List<Exercise> all() throws IOException {
@@ -101,7 +141,9 @@ record Exercise(
                 facts.getOrDefault("with", List.of()),
                 only(facts, "teaches"),
                 facts.getOrDefault("mutant", List.of()),
-                groups(file, parts[1], "test").map(group -> check(file, group)).toList(),
+                groups(file, parts[1], "test")
+                        .map(group -> check(file, group, facts.getOrDefault("stops", List.of())))
+                        .toList(),
                 parts[2]);
     }
 
@@ -112,6 +154,11 @@ record Exercise(
             if (fact.length < 2 || !(REQUIRED.contains(fact[0]) || OPTIONAL.contains(fact[0]))) {
                 throw new IllegalArgumentException(file + ": \"" + line + "\" does not begin with one of " + REQUIRED
                         + " or " + OPTIONAL + ", and a colon.");
+            }
+            boolean needsBrackets = fact[0].equals("stops") || line.startsWith("fails: [");
+            if (needsBrackets && !fact[1].matches("\\[.+] .+")) {
+                throw new IllegalArgumentException(
+                        file + ": \"" + line + "\" needs a text in brackets, a space, and then what went wrong.");
             }
             facts.computeIfAbsent(fact[0], key -> new ArrayList<>())
                     .add(fact[0].equals("draft") ? fact[1] : fact[1].strip());
@@ -134,12 +181,12 @@ record Exercise(
                 facts.getOrDefault("draft", List.of()));
     }
 
-    private static Check check(Path file, Map<String, List<String>> facts) {
+    private static Check check(Path file, Map<String, List<String>> facts, List<String> stops) {
         if (!facts.containsKey("fails")) {
             throw new IllegalArgumentException(
                     file + " needs a line \"fails\" after the test " + only(facts, "test") + ".");
         }
-        return new Check(MethodName.of(only(facts, "test")), only(facts, "fails"), only(facts, "see"));
+        return new Check(MethodName.of(only(facts, "test")), stops, facts.get("fails"), only(facts, "see"));
     }
 
     /** Returns the name that a level or an incident with this title has in the address of the page. */

@@ -5,10 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -101,19 +104,30 @@ final class ExerciseCopy {
                 .replace("  </dependencies>", DATABASE_DEPENDENCY + "  </dependencies>");
     }
 
-    /** Returns the source of a test class, with the annotation {@code IfItFails} at each test of the exercises. */
+    /**
+     * Returns the source of a test class, with the annotation {@code IfItFails} at each test of the exercises. A test
+     * that belongs to several exercises gets the explanations of the first exercise.
+     */
     private static String explained(Path test, List<Exercise.Check> checks) throws IOException {
         String source = Files.readString(test);
+        Set<MethodName> explained = new HashSet<>();
         for (Exercise.Check check : checks) {
-            if (test.endsWith(check.test().source())) {
+            if (test.endsWith(check.test().source()) && explained.add(check.test())) {
+                Map<String, String> explanations = check.explanations();
                 String head = "    void " + check.test().name() + "(";
                 source = source.replace(
                         head,
-                        "    @io.ringleader.raft.IfItFails(\""
-                                + check.explanation().replace("\"", "\\\"") + "\")\n" + head);
+                        "    @io.ringleader.raft.IfItFails(\n            with = " + array(explanations.keySet())
+                                + ",\n            say = " + array(explanations.values()) + ")\n" + head);
             }
         }
         return source;
+    }
+
+    private static String array(Collection<String> texts) {
+        return texts.stream()
+                .map(text -> "\"" + text.replace("\"", "\\\"") + "\"")
+                .collect(Collectors.joining(", ", "{", "}"));
     }
 
     private static void copy(Path root, String name, Path target) throws IOException {

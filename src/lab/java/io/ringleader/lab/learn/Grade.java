@@ -134,10 +134,13 @@ final class Grade {
                     "The test " + exercise.tests().get(verdicts.size()) + " did not end within " + limit.toSeconds()
                             + " s, or ended its process.");
         }
-        List<Failure> failures = exercise.checks().stream()
-                .filter(check -> !verdicts.contains("passed " + check.test().asTest()))
-                .map(check -> new Failure(check.test().toString(), check.explanation()))
-                .toList();
+        List<Failure> failures = new ArrayList<>();
+        for (int i = 0; i < tests.size(); i++) {
+            Exercise.Check check = exercise.checks().get(i);
+            if (!verdicts.get(i).equals("passed " + tests.get(i))) {
+                failures.add(new Failure(check.test().toString(), check.explanation(verdicts.get(i))));
+            }
+        }
         return new Result(
                 exercise.name(),
                 failures.isEmpty() ? exercise.points() : 0,
@@ -198,20 +201,20 @@ final class Grade {
         return Files.readAllLines(verdicts);
     }
 
-    /** The process that runs the tests of one exercise. */
+    /** The process that runs the tests of one exercise. Writes one line for each test. */
     static final class Tests {
         private Tests() {}
 
         /** @param arguments the file for the verdicts, and the tests */
         public static void main(String[] arguments) throws IOException {
             for (String test : List.of(arguments).subList(1, arguments.length)) {
-                String verdict = "passed ";
+                String verdict = "passed " + test;
                 try {
                     NamedTests.run(Tests.class.getClassLoader(), test);
                 } catch (AssertionError e) {
-                    verdict = "failed ";
+                    verdict = "failed " + String.valueOf(e.getMessage()).replaceAll("\\R", " ");
                 }
-                Files.writeString(Path.of(arguments[0]), verdict + test + "\n", StandardOpenOption.APPEND);
+                Files.writeString(Path.of(arguments[0]), verdict + "\n", StandardOpenOption.APPEND);
             }
         }
     }

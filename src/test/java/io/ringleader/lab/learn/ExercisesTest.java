@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -65,10 +66,6 @@ class ExercisesTest {
 
     static Stream<Exercise> ofRaft() throws IOException {
         return Exercise.all().stream().filter(Exercise::isOfRaft);
-    }
-
-    static Stream<Exercise> withSolutions() throws IOException {
-        return Exercise.all().stream().filter(each -> !each.isOfRaft() || Files.exists(Solution.file(each)));
     }
 
     @BeforeAll
@@ -138,37 +135,39 @@ class ExercisesTest {
                 .endsWith("DAMAGE: " + damage + ".\n");
         assertThatThrownBy(() -> runTests(exercise, ChangedClasses.only(classes, product)))
                 .message()
-                .containsAnyOf(
-                        exercise.checks().stream().map(Exercise.Check::fails).toArray(String[]::new));
+                .containsAnyOf(exercise.checks().stream()
+                        .flatMap(check -> check.fails().stream())
+                        .map(line -> line.replaceFirst("^\\[.*?] ", ""))
+                        .toArray(String[]::new));
     }
 
     /** All solutions run in one product, because loading its classes takes longer than the tests. */
     @Test
     void correctSolutionsThatDifferFromTheOriginalPass() throws IOException {
         List<SourceText> solutions = new ArrayList<>();
-        for (Exercise exercise : withSolutions().toList()) {
-            solutions.add(
-                    new SourceText(exercise.source(), Solution.of(exercise).source()));
+        List<MethodName> tests = new ArrayList<>();
+        for (Exercise exercise : Exercise.all()) {
+            String source = Solution.of(exercise).source();
+            if (!source.equals(Files.readString(ExerciseCopy.MAIN.resolve(exercise.source())))) {
+                solutions.add(new SourceText(exercise.source(), source));
+                tests.addAll(exercise.tests());
+            }
         }
 
         try (ChangedClasses classes = ChangedClasses.of(COMPILER.compile(solutions, PRODUCT, directory))) {
-            assertThat(withSolutions()).flatExtracting(Exercise::tests).allSatisfy(test -> classes.run(test.asTest()));
+            assertThat(tests).isNotEmpty().allSatisfy(test -> classes.run(test.asTest()));
         }
     }
 
     /** Leaves out the run of the whole product, whose sentence names the damage and no mistake. */
     @ParameterizedTest(name = "{0}")
-    @MethodSource("withSolutions")
+    @MethodSource("exercises")
     void aWrongSolutionIsToldItsMistakeAndNoOtherMistake(Exercise exercise) throws IOException {
         assertThat(Solution.of(exercise).wrongs()).isNotEmpty().allSatisfy(wrong -> {
             try (ChangedClasses classes = ChangedClasses.of(compile(exercise.source(), wrong.source()))) {
                 List<String> told = exercise.checks().stream()
                         .filter(check -> !check.test().type().equals(DamageRunsTest.class.getSimpleName()))
-                        .filter(check -> catchThrowableOfType(
-                                        AssertionError.class,
-                                        () -> classes.run(check.test().asTest()))
-                                != null)
-                        .map(Exercise.Check::fails)
+                        .flatMap(check -> failure(classes, check).map(check::explanation).stream())
                         .toList();
 
                 assertThat(told)
@@ -177,6 +176,57 @@ class ExercisesTest {
                                 (sentence, part) -> assertThat(sentence).contains(part));
             }
         });
+    }
+
+    /** Returns the message of the failure, if the test fails. */
+    private static Optional<String> failure(ChangedClasses classes, Exercise.Check check) {
+        return Optional.ofNullable(catchThrowableOfType(
+                        AssertionError.class, () -> classes.run(check.test().asTest())))
+                .map(failure -> String.valueOf(failure.getMessage()));
+    }
+
+    @Test
+    void aCopyTellsTheDiagnosisOfTheAssertionThatHasFailed() throws IOException {
+        Exercise vote = Exercise.all().get(0);
+        Map<Path, String> own = sources(copies.resolve(vote.name()));
+        own.entrySet().removeAll(COMMON.entrySet());
+        own.put(ExerciseCopy.MAIN.resolve(vote.source()), electionThatRefusesARepeatedRequest());
+        Path classes = COMPILER.compile(texts(own), withLibraries(List.of(commonClasses)), directory);
+
+        assertThatThrownBy(() -> runTests(vote, ChangedClasses.only(classes, commonClasses)))
+                .hasMessageStartingWith("Node 1 had voted for node 2, and refused when node 2 asked again.");
+    }
+
+    @Test
+    void aGradeTellsTheDiagnosisOfTheAssertionThatHasFailed() throws IOException, InterruptedException {
+        handIn("vote", electionThatRefusesARepeatedRequest());
+
+        Grade.Points points = Grade.of(directory.resolve("student"), directory.resolve("work"), Duration.ofMinutes(5));
+
+        assertThat(points.exercises().get(0).failures())
+                .extracting(Grade.Failure::explanation)
+                .singleElement()
+                .asString()
+                .startsWith("Node 1 had voted for node 2, and refused when node 2 asked again.");
+    }
+
+    private static String electionThatRefusesARepeatedRequest() throws IOException {
+        return Files.readString(Path.of("src/main/java/io/ringleader/raft/Election.java"))
+                .replace(" || state.votedFor() == request.from()", "");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("exercises")
+    void eachDiagnosisNamesAnAssertionOfItsTest(Exercise exercise) throws IOException {
+        for (Exercise.Check check : exercise.checks()) {
+            String source = Files.readString(ExerciseCopy.TEST.resolve(check.test().source()));
+            int start = source.indexOf("    void " + check.test().name() + "(");
+            String test = source.substring(start, source.indexOf("\n    }\n", start));
+
+            assertThat(check.explanations().keySet())
+                    .filteredOn(text -> text.startsWith("["))
+                    .allSatisfy(text -> assertThat(test).contains(text.replaceAll("[\\[\\]]", "\"")));
+        }
     }
 
     /** The tests must also fail if the reader writes the rule with a typical mistake. */
@@ -232,7 +282,7 @@ class ExercisesTest {
                 .isZero();
     }
 
-    /** The class Replication lacks five rules, and three of them are in one method. */
+    /** Three exercises of the class Replication are in one method. Two exercises of the class Election share a test. */
     @Test
     void theHandoutCompilesWithoutTheSourceOfAnySolution() throws IOException {
         Path handout = directory.resolve("handout");
@@ -256,9 +306,12 @@ class ExercisesTest {
                             + exercise.source().replace(".java", ".class")))
                     .doesNotExist();
         }
-        Path project = handout.resolve("Replication");
-        List<Path> resources = List.of(project.resolve("src/main/resources"), project.resolve("src/test/resources"));
-        COMPILER.compile(texts(sources(project)), withLibraries(resources), directory.resolve("classes"));
+        for (String folder : List.of("Replication", "Election")) {
+            Path project = handout.resolve(folder);
+            List<Path> resources =
+                    List.of(project.resolve("src/main/resources"), project.resolve("src/test/resources"));
+            COMPILER.compile(texts(sources(project)), withLibraries(resources), directory.resolve(folder));
+        }
     }
 
     @Test

@@ -12,7 +12,8 @@ import org.tomlj.TomlParseResult;
 import org.tomlj.TomlTable;
 
 /**
- * A correct solution of an exercise that differs from the original, and typical mistakes in this solution.
+ * A correct solution of an exercise, and typical mistakes in this solution. If the file has no "holes", the solution is
+ * the original.
  *
  * @param source the whole class
  */
@@ -25,7 +26,7 @@ record Solution(String source, List<Wrong> wrongs) {
         }
     }
 
-    static Path file(Exercise exercise) {
+    private static Path file(Exercise exercise) {
         return Path.of("src/test/resources/solutions", exercise.name() + ".toml");
     }
 
@@ -42,7 +43,7 @@ record Solution(String source, List<Wrong> wrongs) {
 
     private static String filled(Exercise exercise, TomlArray holes) throws IOException {
         String source = Files.readString(ExerciseCopy.MAIN.resolve(exercise.source()));
-        for (int i = 0; i < exercise.holes().size(); i++) {
+        for (int i = 0; holes != null && i < exercise.holes().size(); i++) {
             source = exercise.holes()
                     .get(i)
                     .fill(source, holes.getString(i).lines().toList());

@@ -27,14 +27,14 @@ class GroupCommitTest {
     @Test
     void theRecordsOfABurstShareOneWrite() {
         burst(3);
-        assertThat(logLoop.tasks()).as("writes").isEqualTo(1);
+        assertThat(logLoop.tasks()).as("a write").isPositive().as("writes").isEqualTo(1);
     }
 
     @Test
     void aBurstWithoutNewRecordsWritesNothing() {
         burst(1);
         burst(0);
-        assertThat(logLoop.tasks()).as("writes").isEqualTo(1);
+        assertThat(logLoop.tasks()).as("a write").isPositive().as("writes").isEqualTo(1);
     }
 
     @Test
@@ -87,7 +87,13 @@ class GroupCommitTest {
         List.of("a", "b", "c").forEach(name -> await(token, name));
         commit.onDurable(token);
         commit.onDurable(burst(1));
-        assertThat(ran).containsExactly("a", "b", "c");
+        assertThat(ran)
+                .as("all actions")
+                .contains("a", "b", "c")
+                .as("once")
+                .doesNotHaveDuplicates()
+                .as("the order")
+                .containsExactly("a", "b", "c");
     }
 
     @Test
