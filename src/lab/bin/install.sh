@@ -2,7 +2,7 @@
 # Installs programs that tests need, unless they are there: all of them, or those that you name. Installing needs root and apt-get.
 #   src/lab/bin/install.sh memcached chromium
 set -euo pipefail
-(($#)) || set -- memcached promtool chromium ip pymemcache python-memcached php dalli lintian cc haproxy openssl
+(($#)) || set -- memcached promtool chromium ip pymemcache python-memcached php dalli lintian cc haproxy openssl telnet
 
 has() { command -v "$@" >/dev/null; }
 packages=()

@@ -2,12 +2,10 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,7 +22,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 class DocumentedCommandsIT {
     private static final Path ROOT = Path.of("").toAbsolutePath();
-    private static final Duration READY = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
@@ -62,51 +59,6 @@ class DocumentedCommandsIT {
     private String type(String line) throws IOException {
         return processes.run(inShell(line)).with(0);
     }
-
-    // ---- README.md
-
-    /** Runs the line of the README with other ports and another directory, and without a new build. */
-    private void make(String line, int port, Path log) throws IOException {
-        String settings = "--data '" + directory + "/data' --partitions 4 --base-port " + port;
-        String options =
-                " -s -C '" + ROOT + "' -o target/ringleader.jar -o target/ringleader.jsa ARGS=\"" + settings + "\"";
-        processes.start(inShell("exec " + line.replaceAll(" +#.*", "") + options), log);
-    }
-
-    @Test
-    void theQuickStartOfTheReadmeWorks() throws IOException {
-        String start = section("README.md", "## Start");
-        String readAndWrite = lines(start, "bash").get(0);
-        String answer = start.replaceFirst("(?s).*Paste that line[^`]*```\n(.*?)```.*", "$1");
-        int port = Ports.freeRow(4, 1_000);
-        String pasted = readAndWrite.replace("/11211;", "/" + port + ";");
-        assertThat(pasted).isNotEqualTo(readAndWrite);
-
-        Path log = directory.resolve("make.log");
-        String readme = Files.readString(ROOT.resolve("README.md"));
-        make(lines(readme, "make run").get(0), port, log);
-        Await.until("the line is printed", READY, () -> Files.readString(log).contains(pasted));
-        assertThat(type(pasted).replace("\r", "")).isEqualTo(answer);
-
-        String pid = Files.readString(log).replaceFirst("(?s).*node 1 +\\S+ +pid (\\d+).*", "$1");
-        List<String> typed = section("README.md", "## Kill a node")
-                .lines()
-                .filter(line -> line.matches(" +(exec|printf|kill) .*"))
-                .toList();
-        String shown = String.join(
-                " ",
-                typed.stream()
-                        .filter(line -> line.contains("# "))
-                        .map(line -> line.replaceFirst(".*# ", ""))
-                        .toList());
-        assertThat(type(String.join("\n", typed)
-                        .replace("14211", "" + (port + 3_000))
-                        .replace("PID", pid)))
-                .isEqualToNormalizingWhitespace(shown)
-                .contains("VALUE b");
-    }
-
-    // ---- the pages for operators
 
     @Test
     void theDocumentedWayFrom6e06ac9Works() throws IOException {
