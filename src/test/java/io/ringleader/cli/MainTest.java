@@ -195,7 +195,8 @@ class MainTest extends CommandHarness {
 
     @Test
     void theHelpListsEachVisibleCommandInOneGroup() {
-        List<String> visible = List.copyOf(Main.commandLine().getHelp().subcommands().keySet());
+        List<String> visible =
+                List.copyOf(Main.commandLine().getHelp().subcommands().keySet());
 
         run("--help");
 

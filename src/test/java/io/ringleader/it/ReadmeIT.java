@@ -44,8 +44,8 @@ class ReadmeIT {
         }
 
         void await(String end) {
-            Await.untilPasses("telnet prints the answer", LIMIT, () -> assertThat(shown())
-                    .endsWith(end));
+            Await.untilPasses(
+                    "telnet prints the answer", LIMIT, () -> assertThat(shown()).endsWith(end));
         }
     }
 
@@ -109,16 +109,21 @@ class ReadmeIT {
         proxy.await(store.get(1));
 
         List<String> kill = blocks("### Kill its leader");
-        Await.untilPasses("where names the leader", LIMIT, () -> assertThat(
-                        withoutTerms(processes.run(inShell(kill.get(0))).output()))
-                .isEqualToIgnoringWhitespace(withoutTerms(kill.get(1))));
+        Await.untilPasses(
+                "where names the leader",
+                LIMIT,
+                () -> assertThat(
+                                withoutTerms(processes.run(inShell(kill.get(0))).output()))
+                        .isEqualToIgnoringWhitespace(withoutTerms(kill.get(1))));
         Telnet watcher = open(kill.get(2), "watcher");
         Await.until("node 1 is watched", LIMIT, () -> watcher.shown().contains("OK\n"));
         String pid = banner.replaceFirst("(?s).*node 3 +\\S+ +pid (\\d+).*", "$1");
         processes.run(inShell(kill.get(3).replace("PID", pid))).with(0);
         String victory = kill.get(4).replaceFirst("(?s).*\\.\\.\\. ", "");
-        Await.untilPasses("node 1 wins", LIMIT, () -> assertThat(withoutTerms(watcher.shown()))
-                .contains(withoutTerms(victory)));
+        Await.untilPasses(
+                "node 1 wins",
+                LIMIT,
+                () -> assertThat(withoutTerms(watcher.shown())).contains(withoutTerms(victory)));
         proxy.type(kill.get(5));
         proxy.await(kill.get(6));
 

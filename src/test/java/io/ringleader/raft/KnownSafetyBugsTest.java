@@ -46,11 +46,7 @@ class KnownSafetyBugsTest {
         assertThat(served).isEmpty();
         cluster.settle();
 
-        assertThat(served)
-                .as("an answer")
-                .isNotEmpty()
-                .as("the read index")
-                .containsExactly(new Effects.Read(1, 3));
+        assertThat(served).as("an answer").isNotEmpty().as("the read index").containsExactly(new Effects.Read(1, 3));
     }
 
     /**

@@ -46,7 +46,11 @@ class PlacementTest {
     @Test
     void theReplicasOfAPartitionAreOnDifferentNodes() {
         for (int[] nodes : place(4, Map.of(1, "a", 2, "a", 3, "a", 4, "a"), 16, 3, TOKENS, NO_BOUND)) {
-            assertThat(nodes).as("all replicas").doesNotContain(-1).as("the nodes").doesNotHaveDuplicates();
+            assertThat(nodes)
+                    .as("all replicas")
+                    .doesNotContain(-1)
+                    .as("the nodes")
+                    .doesNotHaveDuplicates();
         }
     }
 

@@ -71,8 +71,7 @@ final class LatencyChart implements Callable<Integer> {
         String method = "make bench-chart: " + CONNECTIONS + " connections without pipelines, values of "
                 + Load.VALUE_BYTES + " bytes. All on one machine: " + ManualPage.machine() + ".";
         Files.writeString(out, LatencySvg.render(all, method));
-        System.out.println(
-                turns.conditions.table() + turns.conditions.steal() + turns.remarks() + "Written: " + out);
+        System.out.println(turns.conditions.table() + turns.conditions.steal() + turns.remarks() + "Written: " + out);
         return CommandLine.ExitCode.OK;
     }
 

@@ -103,7 +103,8 @@ public final class StatusCommand extends Subcommand {
                                 report.facts(Optional.empty()),
                                 Version.number(),
                                 Version.commit(),
-                                UpgradeMemory.obstacles(ConfigFile.load(cluster.file().orElseThrow()), nodes)));
+                                UpgradeMemory.obstacles(
+                                        ConfigFile.load(cluster.file().orElseThrow()), nodes)));
                 text.write("\n" + String.join("\n", advice.lines()) + "\n");
                 isWell = advice.mayGoOn();
             }

@@ -83,8 +83,8 @@ record LocalBanner(List<Row> nodes, Optional<Row> proxy, Path data) {
         firstRunning(Stream.concat(proxy.stream(), nodes.stream()))
                 .ifPresent(row -> text.append("\nConnect:\n\n  telnet " + row.host + " " + row.port + "\n"));
         firstRunning(nodes.stream())
-                .ifPresent(node ->
-                        text.append("\nWithout telnet, store a value and read it back:\n\n" + node.bashLine()));
+                .ifPresent(
+                        node -> text.append("\nWithout telnet, store a value and read it back:\n\n" + node.bashLine()));
         return text.toString();
     }
 

@@ -64,7 +64,8 @@ final class LocalProxy {
             log.showWarnings(MergedLog.PROXY);
             log.sayIfQuiet("The proxy does not answer yet.");
         }
-        Optional<Long> pid = Optional.ofNullable(process).filter(Process::isAlive).map(Process::pid);
+        Optional<Long> pid =
+                Optional.ofNullable(process).filter(Process::isAlive).map(Process::pid);
         return Optional.of(LocalBanner.Row.ofProxy(HOST, port, pid));
     }
 

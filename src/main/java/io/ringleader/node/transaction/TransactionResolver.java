@@ -93,9 +93,7 @@ public final class TransactionResolver implements ClusterListener {
         }
         for (Unsettled each : transactions) {
             long ageMillis = (clock.monotonicNanos() - seen.get(each.id())) / Clock.NANOS_PER_MILLI;
-            if (underWay.size() < underWayMax()
-                    && !underWay.containsKey(each.id())
-                    && isDue(each, ageMillis)) {
+            if (underWay.size() < underWayMax() && !underWay.containsKey(each.id()) && isDue(each, ageMillis)) {
                 Marks.reached("a leader ends the transaction of another node");
                 Settlement settlement = new Settlement(each, ageMillis >= 2 * timeoutMillis);
                 underWay.put(each.id(), settlement);

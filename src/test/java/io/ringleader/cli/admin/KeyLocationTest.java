@@ -85,7 +85,8 @@ class KeyLocationTest {
 
     @Test
     void aClaimToLeadAnOlderTermDoesNotConfirmTheWordOfAFollower() {
-        assertThat(where("k", node(1, "leader", 1, 6), node(2, "follower", 1, 8)).hasLeader())
+        assertThat(where("k", node(1, "leader", 1, 6), node(2, "follower", 1, 8))
+                        .hasLeader())
                 .isFalse();
     }
 

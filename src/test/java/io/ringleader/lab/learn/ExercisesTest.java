@@ -219,7 +219,8 @@ class ExercisesTest {
     @MethodSource("exercises")
     void eachDiagnosisNamesAnAssertionOfItsTest(Exercise exercise) throws IOException {
         for (Exercise.Check check : exercise.checks()) {
-            String source = Files.readString(ExerciseCopy.TEST.resolve(check.test().source()));
+            String source =
+                    Files.readString(ExerciseCopy.TEST.resolve(check.test().source()));
             int start = source.indexOf("    void " + check.test().name() + "(");
             String test = source.substring(start, source.indexOf("\n    }\n", start));
 

@@ -194,7 +194,7 @@ final class Refusals {
             ring = inForce.ring();
         }
         return IntStream.range(0, sizes.length)
-                .filter(each ->
-                        ring.replicas(each).contains(node) || cluster.rafts(node).containsKey(each));
+                .filter(each -> ring.replicas(each).contains(node)
+                        || cluster.rafts(node).containsKey(each));
     }
 }
