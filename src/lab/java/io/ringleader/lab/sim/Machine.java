@@ -65,6 +65,7 @@ final class Machine {
     Generation generation;
 
     int starts;
+    long startedMillis;
     /** How many times the machine was replaced by another machine. */
     int replaced;
 
@@ -123,6 +124,7 @@ final class Machine {
             IntFunction<StepObserver> observers)
             throws IOException {
         starts++;
+        startedMillis = world.wallMillis();
         process = world.process(host, clock::trueNanosOf);
         process.refusesClients = hasSoleVoterLog();
         process.setLookUpMillis(options.lookUpMillis);

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * An operator who runs the real {@code repartition} in a storm. Faults hit the first commands, or the operator kills them. Then
- * the storm pauses, and repeating the command must finish the work. A {@link Rollback} follows. The clients continue all the time.
+ * the storm pauses, and repeating the command must finish the work. A {@link Rollback} follows. The clients continue,
+ * unless they overload the nodes so that a replica never catches up.
  */
 final class Repartitions {
     private static final int ONE_IN = 16;
@@ -44,11 +45,14 @@ final class Repartitions {
     private final Faults faults;
     private final Random random;
     private final Coverage coverage;
+    private final Runnable endOverload;
     private final Set<Integer> without = new TreeSet<>();
     private Closure target;
     private String lastError = "";
 
-    Repartitions(Scene scene, Faults faults, Random random, Coverage coverage) {
+    /** @param endOverload stops the clients if the nodes are too slow for them */
+    Repartitions(Scene scene, Faults faults, Random random, Coverage coverage, Runnable endOverload) {
+        this.endOverload = endOverload;
         this.scene = scene;
         this.faults = faults;
         this.random = random;
@@ -157,6 +161,9 @@ final class Repartitions {
                 throw cluster.failure("Repeating a repartition does not finish it: " + lastError);
             }
             followAdvice();
+            if (tries >= CALM_COMMANDS / 2 && lastError.contains("catching up")) {
+                endOverload.run();
+            }
             cluster.runMillis(1_000L * tries + cluster.options().slowWorkMillis());
         }
         without.clear();

@@ -509,6 +509,11 @@ public class SimCluster implements Target {
         return machines.get(id).starts;
     }
 
+    /** Returns when the machine started its last process. */
+    public long startedMillis(int id) {
+        return machines.get(id).startedMillis;
+    }
+
     /** Returns whether the node is up and not paused. */
     public boolean isAwake(int id) {
         return isUp(id) && !machines.get(id).process.isStandingStill();

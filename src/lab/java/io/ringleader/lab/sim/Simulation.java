@@ -344,9 +344,10 @@ public final class Simulation {
         }
         scene.watchNodes(plan.downMeanMillis);
         plan.faults.begin(scene, coverage);
+        Runnable endOverload = plan.load.keepsUp() ? () -> {} : () -> clients.forEach(Clients::stop);
         for (int factor : plan.repartitions) {
             cluster.runMillis(random.nextLong(plan.faultMillis / 2));
-            new Repartitions(scene, plan.faults, random, coverage).run(factor);
+            new Repartitions(scene, plan.faults, random, coverage, endOverload).run(factor);
         }
         long endMillis = cluster.nowMillis() + plan.faultMillis;
         clients.forEach(each -> each.runCommands(plan.faultMillis));

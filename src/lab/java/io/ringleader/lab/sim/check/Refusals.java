@@ -144,13 +144,14 @@ final class Refusals {
     }
 
     /**
-     * A node that has just started must guess the sizes of other partitions. If a write waits and the guess fills a
-     * node, then leaders may evict, because otherwise the write would fail.
+     * A node must guess the sizes of other partitions just after its start, and while they are silent. If a write waits and the
+     * guess fills a node, then leaders may evict, because otherwise the write would fail.
      */
     void onWaitingWrite() {
         look();
         for (int node : cluster.nodes()) {
-            if (cluster.isUp(node)) {
+            boolean isNew = cluster.nowMillis() - cluster.startedMillis(node) <= REPORTS_MILLIS;
+            if (cluster.isUp(node) && (isNew || wasAnySilentSince(cluster.nowMillis()))) {
                 long[] guessed = guessedBy(node);
                 if (!Arrays.equals(guessed, sizes) && fullestBytes(guessed) >= leastBytes()) {
                     fullMillis = cluster.nowMillis();
