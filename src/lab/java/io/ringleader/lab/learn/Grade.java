@@ -138,7 +138,9 @@ final class Grade {
         for (int i = 0; i < tests.size(); i++) {
             Exercise.Check check = exercise.checks().get(i);
             if (!verdicts.get(i).equals("passed " + tests.get(i))) {
-                failures.add(new Failure(check.test().toString(), check.explanation(verdicts.get(i))));
+                String verdict = verdicts.get(i);
+                String explanation = verdict.startsWith(Tests.MISSING) ? verdict : check.explanation(verdict);
+                failures.add(new Failure(check.test().toString(), explanation));
             }
         }
         return new Result(
@@ -203,6 +205,8 @@ final class Grade {
 
     /** The process that runs the tests of one exercise. Writes one line for each test. */
     static final class Tests {
+        static final String MISSING = "The test needs a rule that is still missing. ";
+
         private Tests() {}
 
         /** @param arguments the file for the verdicts, and the tests */
@@ -212,7 +216,8 @@ final class Grade {
                 try {
                     NamedTests.run(Tests.class.getClassLoader(), test);
                 } catch (AssertionError e) {
-                    verdict = "failed " + String.valueOf(e.getMessage()).replaceAll("\\R", " ");
+                    verdict = (e.getCause() instanceof UnsupportedOperationException ? MISSING : "failed ")
+                            + String.valueOf(e.getMessage()).replaceAll("\\R", " ");
                 }
                 Files.writeString(Path.of(arguments[0]), verdict + "\n", StandardOpenOption.APPEND);
             }

@@ -210,6 +210,22 @@ class ExercisesTest {
                 .startsWith("Node 1 had voted for node 2, and refused when node 2 asked again.");
     }
 
+    @Test
+    void aGradeDoesNotBlameARuleForAnotherRuleThatIsMissing() throws IOException, InterruptedException {
+        String start = "void start(long nowNanos, boolean transfer) {";
+        String hole = " if (state != null) throw new UnsupportedOperationException(\"Write Election.start.\");";
+        handIn(
+                "win",
+                Files.readString(Path.of("src/main/java/io/ringleader/raft/Election.java"))
+                        .replace(start, start + hole));
+
+        Grade.Points points = Grade.of(directory.resolve("student"), directory.resolve("work"), Duration.ofMinutes(5));
+
+        assertThat(points.exercises().get(3).failures())
+                .extracting(Grade.Failure::explanation)
+                .containsOnly("The test needs a rule that is still missing. Write Election.start.");
+    }
+
     private static String electionThatRefusesARepeatedRequest() throws IOException {
         return Files.readString(Path.of("src/main/java/io/ringleader/raft/Election.java"))
                 .replace(" || state.votedFor() == request.from()", "");
