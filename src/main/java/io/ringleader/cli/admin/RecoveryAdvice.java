@@ -54,10 +54,11 @@ record RecoveryAdvice(List<NodeReport> nodes) {
                         + " see \"Backups of directories\" in docs/disasters.md");
     }
 
-    /** Leaves out the nodes that are late with their switch. In release 1.0.0, they report the switched nodes as former members. */
+    /** Leaves out the nodes of 1.0.0 that are late with their switch, because they report the switched nodes as former members. */
     private Stream<NodeReport> witnesses() {
         return nodes.stream()
-                .filter(node -> RepartitionState.anyClosure(List.of(node)).isEmpty()
+                .filter(node -> !node.version().equals("1.0.0")
+                        || RepartitionState.anyClosure(List.of(node)).isEmpty()
                         || nodes.stream().noneMatch(other -> isFiner(other, node)));
     }
 

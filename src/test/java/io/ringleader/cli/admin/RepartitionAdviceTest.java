@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** What {@code status} says about real nodes during and after a repartition. */
@@ -61,13 +62,15 @@ class RepartitionAdviceTest {
         cluster.repartition(1);
         List<NodeReport> nodes = new ArrayList<>(askNodes());
         NodeReport late = nodes.get(0);
+        Map<String, String> settings = new TreeMap<>(late.settings());
+        settings.put("release", "1.0.0");
         nodes.set(
                 0,
                 new NodeReport(
                         late.id(),
                         late.address(),
                         late.problem(),
-                        late.settings(),
+                        settings,
                         late.raft(),
                         late.general(),
                         late.ring(),
