@@ -87,7 +87,8 @@ class WhereCommandTest extends CommandHarness {
     void withoutALeaderTheExitCodeIsOne() {
         leaderlessRounds.set(Integer.MAX_VALUE);
 
-        assertThat(run("where", "hello", "--config", file.toString())).isOne();
+        assertThat(run("where", "hello", "--config", file.toString(), "--timeout", "3000"))
+                .isOne();
         assertThat(out.toString()).contains("NO LEADER");
     }
 

@@ -62,7 +62,7 @@ final class Transfers {
 
     /**
      * Begins the warm-up. The measured loads are slow, so each of the six Java processes would need minutes to find the
-     * code that is worth compiling. So many clients also compete for keys, but still finish many transfers.
+     * code that is worth compiling. With 48 clients, transfers also compete for keys, but many still finish.
      */
     private static final List<Traffic> HEAVY_LOADS = List.of(
             new Traffic("heavy", Zones.LINK_NANOS, MANY, false, "account", HEAVY_CLIENTS),

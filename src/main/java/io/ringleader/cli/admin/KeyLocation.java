@@ -65,13 +65,24 @@ record KeyLocation(
         return leader > 0;
     }
 
+    /** Returns whether some replica was asked. With {@code --node}, the user may have named only other nodes. */
+    boolean isAnyAsked() {
+        return replicas.stream().anyMatch(replica -> !replica.role().equals(PartitionReplicas.NOT_ASKED));
+    }
+
+    private String leaderLine() {
+        if (hasLeader()) {
+            return "Node " + leader + " leads this partition in term " + term + ".";
+        }
+        return isAnyAsked()
+                ? "This partition has NO LEADER that answers. Ask again, or see \"ringleader status\"."
+                : "The leader is unknown, because no --node names a replica. Add one of the addresses below, or use --config.";
+    }
+
     void print(PrintWriter out) {
         out.println("Key " + key + " is in partition " + partition + " of " + partitions
                 + partitionKey.map(text -> ", by its partition key " + text).orElse("") + ".");
-        out.println(
-                hasLeader()
-                        ? "Node " + leader + " leads this partition in term " + term + "."
-                        : "This partition has NO LEADER that answers. Ask again, or see \"ringleader status\".");
+        out.println(leaderLine());
         notes.forEach(out::println);
         out.println();
         TextTable table = new TextTable(Set.of(1, 2, 3), "node", "client", "zone", "role");

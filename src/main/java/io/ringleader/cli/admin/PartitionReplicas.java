@@ -30,6 +30,8 @@ final class PartitionReplicas {
             boolean leaving,
             Optional<String> problem) {}
 
+    static final String NOT_ASKED = "not asked";
+
     private final RingRecord ring;
     private final int partition;
     private final List<Integer> wanted;
@@ -99,7 +101,7 @@ final class PartitionReplicas {
                 id,
                 report.map(NodeReport::address).or(() -> member.map(PartitionReplicas::addressOf)),
                 member.flatMap(RingRecord.Member::zone),
-                report.map(node -> role(node, leader)).orElse("not asked"),
+                report.map(node -> role(node, leader)).orElse(NOT_ASKED),
                 !wanted.contains(id),
                 report.flatMap(NodeReport::problem));
     }

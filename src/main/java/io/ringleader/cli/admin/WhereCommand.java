@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Shows the partition of a key, its replicas, and its leader.",
             "Without --config or --node, it uses " + WhereCommand.LOCAL_FILE + ", which \"ringleader local\" writes.",
-            "Exit code: 0 if the partition has a leader, otherwise 1."
+            "Exit code: 0 if it finds a leader, otherwise 1."
         },
         mixinStandardHelpOptions = true)
 public final class WhereCommand extends Subcommand {
@@ -30,7 +30,8 @@ public final class WhereCommand extends Subcommand {
 
     @Parameters(
             paramLabel = "KEY",
-            description = "The key, which need not exist. \\x20 stands for a byte that cannot be printed.")
+            description = "The key, which need not exist. \\x20 stands for a byte that cannot be printed."
+                    + " Write a leading @ as \\x40, and a leading - as \\x2d.")
     private String keyText;
 
     @Mixin
@@ -53,7 +54,7 @@ public final class WhereCommand extends Subcommand {
         KeyLocation location = KeyLocation.of(
                 key,
                 cluster.question(timeoutMillis)
-                        .askWhile(poll -> !KeyLocation.of(key, poll.reports()).hasLeader())
+                        .askWhile(poll -> awaitsElection(KeyLocation.of(key, poll.reports())))
                         .reports());
         if (json) {
             out().println(Json.of(location));
@@ -61,6 +62,10 @@ public final class WhereCommand extends Subcommand {
             location.print(out());
         }
         return location.hasLeader() ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private static boolean awaitsElection(KeyLocation location) {
+        return !location.hasLeader() && location.isAnyAsked();
     }
 
     private byte[] key() {

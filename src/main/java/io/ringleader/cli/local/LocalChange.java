@@ -39,7 +39,7 @@ final class LocalChange {
             supervisor.awaitReady();
             RingClient client = new RingClient(cluster.config());
             RingRecord ring = apply(client);
-            log.sayIfQuiet("Replicas are moving, which needs all nodes of the new ring. The progress is in "
+            log.sayIfQuiet("Replicas are moving. Keep all nodes running until \"Done\". The progress is in "
                     + MergedLog.OWN_FILE + ".");
             Moves.await(client, cluster.formerRing(), ring, log::sayDetail);
             supervisor.retire(cluster.leaving().stream().map(NodeConfig::id).toList());

@@ -50,10 +50,6 @@ final class MergedLog {
     private final Map<Integer, Deque<byte[]>> warnings = new HashMap<>();
     private boolean hasWriteFailed;
 
-    MergedLog(PrintStream out, boolean coloured) {
-        this(out, coloured, Optional.empty());
-    }
-
     MergedLog(PrintStream out, boolean coloured, Optional<LogFiles> files) {
         this.out = out;
         this.coloured = coloured;

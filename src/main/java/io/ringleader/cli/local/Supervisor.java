@@ -63,6 +63,7 @@ final class Supervisor {
     private static final int LAST_OUTPUT_MILLIS = 2_000;
 
     private static final int CONNECT_TIMEOUT_MILLIS = 500;
+    private static final int EXIT_BY_SIGNAL = 128;
 
     /** A node that the user has started is probed only in one of this many rounds, because it counts connections. */
     private static final int ROUNDS_PER_PROBE_BY_HAND = 10;
@@ -236,6 +237,9 @@ final class Supervisor {
         // not continue with this disk.
         boolean mayRun = code != NodeProcess.EXIT_LOOP_FAILED;
         String message = afterDeath(node, end, restart && mayRun);
+        if (log.isQuiet() && code > 0 && code < EXIT_BY_SIGNAL) {
+            message += " The cause is in " + log.directory().resolve(MergedLog.fileOf(node.config.id())) + ".";
+        }
         node.isLeftToUser = !restart && mayRun && nodes.stream().anyMatch(SupervisedNode::isRunning);
         if (!node.isLeftToUser) {
             log.say(message);
@@ -262,7 +266,9 @@ final class Supervisor {
     }
 
     static String describeExit(int code) {
-        return code > 128 && code < 160 ? "code " + code + " (signal " + (code - 128) + ")" : "code " + code;
+        return code > EXIT_BY_SIGNAL && code < EXIT_BY_SIGNAL + 32
+                ? "code " + code + " (signal " + (code - EXIT_BY_SIGNAL) + ")"
+                : "code " + code;
     }
 
     /**

@@ -69,6 +69,19 @@ class KeyLocationTest {
     }
 
     @Test
+    void aNodeWithoutAReplicaDoesNotMakeThePartitionLeaderless() {
+        ring = ringOf(1, 2, 3, 4);
+        int stranger = IntStream.of(1, 2, 3, 4)
+                .filter(id -> !ring.ring().replicas(0).contains(id))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(print(where("k", empty(stranger))))
+                .contains("no --node names a replica")
+                .doesNotContain("NO LEADER");
+    }
+
+    @Test
     void theLeaderOfAnOlderTermIsDeposed() {
         KeyLocation location = where("k", node(1, "leader", 1, 6), node(2, "leader", 2, 7), node(3, "follower", 1, 6));
 

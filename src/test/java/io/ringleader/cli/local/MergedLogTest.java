@@ -25,7 +25,7 @@ class MergedLogTest {
 
     @Test
     void everyLineNamesItsNode() {
-        MergedLog log = new MergedLog(out, false);
+        MergedLog log = new MergedLog(out, false, Optional.empty());
         log.copy(1, in("one\n\ntwo"));
         log.copy(12, in("drei: \u00fc\n"));
         log.say("three");
@@ -40,21 +40,21 @@ class MergedLogTest {
 
     @Test
     void coloursAreOnlyForTerminals() {
-        new MergedLog(out, true).copy(1, in("x\n"));
+        new MergedLog(out, true, Optional.empty()).copy(1, in("x\n"));
         assertThat(bytes.toString(StandardCharsets.UTF_8)).isEqualTo("\u001B[33mn1 | \u001B[0mx\n");
     }
 
     @Test
     void aLineWithoutEndIsBroken() {
         String endless = "x".repeat(MergedLog.LINE_MAX_BYTES);
-        new MergedLog(out, false).copy(1, in(endless + "yy\n" + endless + "\n"));
+        new MergedLog(out, false, Optional.empty()).copy(1, in(endless + "yy\n" + endless + "\n"));
         assertThat(bytes.toString(StandardCharsets.UTF_8))
                 .isEqualTo("n1 | " + endless + "\nn1 | yy\nn1 | " + endless + "\n");
     }
 
     @Test
     void linesOfSeveralProcessesAreNotMixed() {
-        MergedLog log = new MergedLog(out, false);
+        MergedLog log = new MergedLog(out, false, Optional.empty());
         String line = "abcdefghij".repeat(20);
         String text = (line + "\n").repeat(500);
         Stream.of(1, 2, 3, 4).parallel().forEach(node -> log.copy(node, in(text)));
@@ -64,7 +64,7 @@ class MergedLogTest {
 
     @Test
     void theUsualLogPrintsDetailsAndNothingThatIsMeantForAQuietLog() {
-        MergedLog log = new MergedLog(out, false);
+        MergedLog log = new MergedLog(out, false, Optional.empty());
         log.copy(1, in("failed\n"));
         log.showWarnings(1);
         log.sayIfQuiet("back");

@@ -167,6 +167,7 @@ class SupervisorTest {
         start(false, FAST, node -> FakeNode.shell("echo no disk; exit 1"), node(1));
         running.get(60, TimeUnit.SECONDS);
         assertThat(output.all()).startsWith("n1 | no disk");
+        assertThat(output.all()).anyMatch(line -> line.endsWith("/logs/node1.log."));
     }
 
     @Test
