@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Draws the picture of "Consistent hashing" in docs/architecture.md and the README from real rings. */
 class RingPictureTest {
-    private static final String KEY = "hello";
+    private static final String KEY = "cart";
     private static final String HIGHLIGHT = "#ffd75e";
     private static final int PARTITIONS = 6;
     private static final int REPLICAS = 3;

@@ -81,10 +81,8 @@ record LocalBanner(List<Row> nodes, Optional<Row> proxy, Path data) {
         String files = rows().map(row -> MergedLog.fileOf(row.id)).collect(Collectors.joining(" "));
         text.append(dataLine()).append("  logs in " + logs + ": " + files + " " + MergedLog.OWN_FILE + "\n");
         firstRunning(Stream.concat(proxy.stream(), nodes.stream()))
-                .ifPresent(row -> text.append("\nConnect:\n\n  telnet " + row.host + " " + row.port + "\n"));
-        firstRunning(nodes.stream())
-                .ifPresent(
-                        node -> text.append("\nWithout telnet, store a value and read it back:\n\n" + node.bashLine()));
+                .ifPresent(row -> text.append("\nConnect:\n\n  telnet " + row.host + " " + row.port + "\n")
+                        .append("\nWithout telnet, store a value and read it back:\n\n" + row.bashLine()));
         return text.toString();
     }
 

@@ -41,7 +41,7 @@ class LocalBannerTest {
                         "  node 2   127.0.0.1:11212        pid 102   http://127.0.0.1:13212/\n",
                         "  logs in /data/logs: node1.log node2.log proxy.log local.log\n",
                         "  telnet 127.0.0.1 14211\n",
-                        "  bash -c 'exec 3<>/dev/tcp/127.0.0.1/11211; ");
+                        "  bash -c 'exec 3<>/dev/tcp/127.0.0.1/14211; ");
     }
 
     @Test
