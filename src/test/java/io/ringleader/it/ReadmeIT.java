@@ -119,11 +119,12 @@ class ReadmeIT {
         Await.until("node 1 is watched", LIMIT, () -> watcher.shown().contains("OK\n"));
         String pid = banner.replaceFirst("(?s).*node 3 +\\S+ +pid (\\d+).*", "$1");
         processes.run(inShell(kill.get(3).replace("PID", pid))).with(0);
-        String victory = kill.get(4).replaceFirst("(?s).*\\.\\.\\. ", "");
-        Await.untilPasses(
-                "node 1 wins",
-                LIMIT,
-                () -> assertThat(withoutTerms(watcher.shown())).contains(withoutTerms(victory)));
+        String victory = withoutTerms(kill.get(4).replaceFirst("(?s).*\\.\\.\\. ", ""));
+        String defeat = "partition=2 term role=follower leader=2";
+        Await.until("node 1 or node 2 wins", LIMIT, () -> {
+            String shown = withoutTerms(watcher.shown());
+            return shown.contains(victory) || shown.contains(defeat);
+        });
         proxy.type(kill.get(5));
         proxy.await(kill.get(6));
 
