@@ -48,7 +48,7 @@ public final class ClientHost {
         TextClient client = new TextClient(cluster.world(), 0);
         strays.network(strays.loop("client", 0), Long.MAX_VALUE)
                 .connect(cluster.member(node).client().toSocketAddress(), client);
-        cluster.options().login().ifPresent(login -> client.send(login, answer -> {}));
+        logIn(client);
         return client;
     }
 
@@ -65,8 +65,21 @@ public final class ClientHost {
         TextClient client = new TextClient(cluster.world(), patienceMillis, cluster::toString, tracing);
         client.inform(judge);
         connect(address.toSocketAddress(), client);
-        cluster.options().login().filter(login -> logsIn).ifPresent(login -> client.send(login, answer -> {}));
+        if (logsIn) {
+            logIn(client);
+        }
         return client;
+    }
+
+    /** A proxy that is not ready refuses the login. Like a client library, the client then closes its connection. */
+    private void logIn(TextClient client) {
+        cluster.options()
+                .login()
+                .ifPresent(login -> client.send(login, answer -> {
+                    if (answer.startsWith("SERVER_ERROR ")) {
+                        client.close();
+                    }
+                }));
     }
 
     void connect(InetSocketAddress address, ConnectionHandler handler) {
