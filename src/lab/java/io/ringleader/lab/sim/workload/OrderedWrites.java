@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * <p>Suppose a read finds that key 5 was changed three times. The writer always changes key 4 before key 5. So the next
  * read must find that key 4 was changed at least three times, too.
  *
- * <p>After a lost connection, the writer begins a row of new keys.
+ * <p>The writer begins a row of new keys after a lost connection, and before its appends would exceed the largest value.
  */
 final class OrderedWrites extends PausingClients<SimCluster> {
     private static final int KEYS = 7;
@@ -62,7 +62,7 @@ final class OrderedWrites extends PausingClients<SimCluster> {
     void begin(int client) {
         if (client == READER) {
             read(row, row.isReady() ? KEYS - 1 : -1, 0);
-        } else if (row.isReady() && !clients[WRITER].isClosed()) {
+        } else if (row.isReady() && hasRoomForBurst() && !clients[WRITER].isClosed()) {
             write(clients[WRITER]);
         } else {
             beginRow(reconnect(WRITER, cluster.anyServer(random)));
@@ -70,6 +70,11 @@ final class OrderedWrites extends PausingClients<SimCluster> {
     }
 
     // ---- the writer
+
+    /** The value of the second key begins with one byte, and grows by one byte in each round. */
+    private boolean hasRoomForBurst() {
+        return 1 + row.rounds + ROUNDS_MAX <= cluster.options().itemMaxBytes;
+    }
 
     private void beginRow(TextClient writer) {
         Row next = new Row(row.number + 1);
