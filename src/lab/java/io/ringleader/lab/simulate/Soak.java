@@ -51,6 +51,10 @@ final class Soak {
             while (worker.isAlive()) {
                 worker.join(REPORT_MILLIS);
                 report();
+                if (worker.isAlive() && System.nanoTime() - deadlineNanos > 0) {
+                    out.println("The time is over, but " + worker.getName() + " still runs.");
+                    out.flush();
+                }
             }
         }
         synchronized (this) {
@@ -65,6 +69,7 @@ final class Soak {
     private void work(long deadlineNanos) {
         while (System.nanoTime() - deadlineNanos < 0) {
             long seed = nextSeed.getAndIncrement();
+            Thread.currentThread().setName("seed " + seed);
             try {
                 ran(Simulation.run(seed, TraceRecorder.OFF));
             } catch (Throwable escaped) { // if a thread ended unnoticed, the soak would seem to find nothing

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Records the transactions of {@link Rivals}, and judges their answers and the reads. Each transaction writes its own number, and no
@@ -35,6 +36,9 @@ final class RivalHistory {
         private long doneAt = NEVER;
 
         private long refusedAt = NEVER;
+        /** How many transactions had been sent at that moment. */
+        private int sentBeforeRefusal;
+
         private String refusal = "";
         private boolean isUnknown;
 
@@ -48,6 +52,7 @@ final class RivalHistory {
                 onDone();
             } else if (isRefusal(answer) && refusedAt == NEVER) {
                 refusedAt = now();
+                sentBeforeRefusal = transactions.size();
                 refusal = answer;
             }
             isUnknown |= TextClient.isUnknown(answer);
@@ -155,8 +160,13 @@ final class RivalHistory {
     private boolean hasLost(Transaction refused) {
         return refused.conditions.stream()
                 .filter(read -> !refused.refusal.startsWith(CONFLICT) || refused.refusal.equals(CONFLICT + read.key))
-                .anyMatch(read -> transactions.stream()
-                        .anyMatch(rival -> rival.sentAt < refused.refusedAt && rival.mayReplace(read)));
+                .anyMatch(read -> isReplaced(read, refused.sentBeforeRefusal));
+    }
+
+    /** Searches the first {@code count} transactions backward, because the winner is usually among the latest of them. */
+    private boolean isReplaced(Read read, int count) {
+        return IntStream.iterate(count - 1, number -> number >= 0, number -> number - 1)
+                .anyMatch(number -> transactions.get(number).mayReplace(read));
     }
 
     private Optional<String> doubledEffect() {
