@@ -8,6 +8,6 @@
   :main jepsen.ringleader
   :jvm-opts ["-Djava.awt.headless=true"
              "-Djava.net.preferIPv4Stack=true"
-             "-Xmx4g"
+             "-Xmx10g" ; Elle needs about 7 KB for each transaction of a long run
              "-server"]
   :repl-options {:init-ns jepsen.ringleader})

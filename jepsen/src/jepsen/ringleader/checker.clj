@@ -9,15 +9,18 @@
   20)
 
 (defn stats
-  "Like Jepsen's checker, but a function that was rarely called may have no success."
+  "Like Jepsen's checker, but a function that was rarely called may have no success. Also notes the time limit, for the
+  table of runs."
   []
   (reify checker/Checker
     (check [_ test history opts]
       (let [stats (checker/check (checker/stats) test history opts)]
-        (assoc stats :valid? (and (pos? (:ok-count stats))
-                                  (every? (fn [{:keys [ok-count count]}]
-                                            (or (pos? ok-count) (< count worth-judging)))
-                                          (vals (:by-f stats)))))))))
+        (assoc stats
+               :seconds (:time-limit test)
+               :valid?  (and (pos? (:ok-count stats))
+                             (every? (fn [{:keys [ok-count count]}]
+                                       (or (pos? ok-count) (< count worth-judging)))
+                                     (vals (:by-f stats)))))))))
 
 (defn answers
   "Nodes and proxies never give an invalid answer, and clients never throw."

@@ -4,7 +4,8 @@
             [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.cli :as cli])
-  (:import (java.io File)))
+  (:import (java.io File)
+           (java.util Locale)))
 
 (defn- runs
   "The runs of this suite, the oldest first. A run that ended before it was judged has no :results."
@@ -35,17 +36,35 @@
 (defn- line [cells]
   (str "| " (str/join " | " cells) " |"))
 
+(defn- number [n]
+  (String/format Locale/ROOT "%,d" (object-array [n])))
+
+(defn- fault-count [results]
+  (some->> results :faults :counts vals (reduce +)))
+
+(defn summary
+  "Counts the verdicts, operations and faults of the runs."
+  [runs]
+  (let [results  (map :results runs)
+        verdicts (frequencies (map :valid? results))
+        sum      #(number (reduce + (keep % results)))]
+    (str (apply format "**Of %d runs, %d were valid, %d invalid, %d undecided and %d not judged.**\n"
+                (count runs) (map #(get verdicts % 0) [true false :unknown nil]))
+         (format "They had %s operations, of which %s succeeded, and %s faults."
+                 (sum (comp :count :stats)) (sum (comp :ok-count :stats)) (sum fault-count)))))
+
 (defn row [{:keys [workload nemesis proxies? results]}]
   (line [(str "`" workload "`")
          (str "`" nemesis "`")
          (if proxies? "proxies" "nodes")
-         (str/join " / " (keep #(get-in results [:stats %]) [:ok-count :fail-count :info-count]))
-         (some->> results :faults :counts vals (reduce +))
+         (some-> results :stats :seconds number)
+         (str/join " / " (keep #(some-> results :stats % number) [:ok-count :fail-count :info-count]))
+         (fault-count results)
          (verdict results)]))
 
-(defn table [store]
-  (let [head ["workload" "nemesis" "clients use" "ok / fail / info" "faults" "verdict"]]
-    (str/join "\n" (list* (line head) (line (map (constantly "---") head)) (map row (runs store))))))
+(defn table [runs]
+  (let [head ["workload" "nemesis" "clients use" "seconds" "ok / fail / info" "faults" "verdict"]]
+    (str/join "\n" (list* (line head) (line (map (constantly "---") head)) (map row runs)))))
 
 (def command
   "A command that prints the table."
@@ -53,4 +72,5 @@
                        [nil "--store DIRECTORY" "Where the runs are" :default "store"]]
             :usage    "Prints a table of all runs."
             :run      (fn [{:keys [options]}]
-                        (println (table (:store options))))}})
+                        (let [all (runs (:store options))]
+                          (println (str (summary all) "\n\n" (table all)))))}})
