@@ -71,7 +71,7 @@ public final class ClientHost {
         return client;
     }
 
-    /** A proxy that is not ready refuses the login. Like a client library, the client then closes its connection. */
+    /** A proxy that is not ready refuses the login. The client then closes the connection, which is not logged in. */
     private void logIn(TextClient client) {
         cluster.options()
                 .login()

@@ -51,8 +51,10 @@ final class Soak {
             while (worker.isAlive()) {
                 worker.join(REPORT_MILLIS);
                 report();
-                if (worker.isAlive() && System.nanoTime() - deadlineNanos > 0) {
-                    out.println("The time is over, but " + worker.getName() + " still runs.");
+                if (System.nanoTime() - deadlineNanos > 0) {
+                    workers.stream()
+                            .filter(Thread::isAlive)
+                            .forEach(late -> out.println("The time is over, but " + late.getName() + " still runs."));
                     out.flush();
                 }
             }

@@ -36,7 +36,7 @@ final class RivalHistory {
         private long doneAt = NEVER;
 
         private long refusedAt = NEVER;
-        /** How many transactions had been sent at that moment. */
+        /** How many transactions were sent before the refusal. */
         private int sentBeforeRefusal;
 
         private String refusal = "";
