@@ -24,23 +24,27 @@ record Rest(SimCluster cluster) {
 
     void awaitEqualReplicas() {
         cluster.runMillis(LOOK_MILLIS);
-        // A replica that has restarted may need one read of its disk for each entry.
-        long unapplied = cluster.nodes().stream()
-                .filter(cluster::isUp)
-                .flatMap(node -> cluster.rafts(node).values().stream())
-                .mapToLong(raft -> raft.lastIndex() - raft.lastApplied())
-                .sum();
         // The sweep of a flushed cache may take one entry for each item. Replicas differ until the sweep ends.
         long items = cluster.nodes().stream()
                 .filter(cluster::isUp)
                 .mapToLong(node -> cluster.probe(node).store().items())
                 .max()
                 .orElse(0);
-        long workNanos = unapplied * cluster.options().diskDelayNanos + items * cluster.options().storeDelayNanos;
+        long workNanos = replayNanos() + items * cluster.options().storeDelayNanos;
         await(
                 "The replicas stay different: ",
                 new Replicas(cluster)::difference,
                 20_000 + cluster.options().slowWorkMillis() + (workNanos + catchUpNanos()) / 1_000_000);
+    }
+
+    /** A replica that has restarted may need one read of its disk, and one task of its store, for each unapplied entry. */
+    long replayNanos() {
+        long unapplied = cluster.nodes().stream()
+                .filter(cluster::isUp)
+                .flatMap(node -> cluster.rafts(node).values().stream())
+                .mapToLong(raft -> raft.lastIndex() - raft.lastApplied())
+                .sum();
+        return unapplied * (cluster.options().diskDelayNanos + cluster.options().storeDelayNanos);
     }
 
     /** With the smallest drawn messages, each entry that a follower lacks takes a read, a write, a sync and a round trip. */

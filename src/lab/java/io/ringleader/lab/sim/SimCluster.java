@@ -806,6 +806,11 @@ public class SimCluster implements Target {
         new Rest(this).awaitEqualReplicas();
     }
 
+    @Override
+    public long applyingMillis() {
+        return Target.super.applyingMillis() + new Rest(this).replayNanos() / 1_000_000;
+    }
+
     /**
      * Requires that no node still holds the state of an unfinished command. Call it when no client waits for an answer.
      */

@@ -4,9 +4,6 @@ import java.util.Random;
 
 /** A cluster as its clients see it. Clients that know only this interface work on simulated and on real nodes. */
 public interface Target {
-    /** After all nodes have started, they may need this long to apply their logs. */
-    long APPLYING_MILLIS = 10_000;
-
     World world();
 
     int anyNode(Random random);
@@ -24,9 +21,14 @@ public interface Target {
     /** Opens a connection to the node or proxy. */
     TextClient client(int node);
 
+    /** Returns how long nodes that have just started may still need to apply their logs. */
+    default long applyingMillis() {
+        return 10_000;
+    }
+
     /** Opens a connection for the final reads at the node, see {@link TextClient#repeatingReads}. */
     default TextClient reader(int node) {
-        return client(node).repeatingReads(APPLYING_MILLIS);
+        return client(node).repeatingReads(applyingMillis());
     }
 
     /** Returns the error that a client throws if it has received a wrong reply. */

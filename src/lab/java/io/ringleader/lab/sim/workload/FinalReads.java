@@ -44,7 +44,7 @@ final class FinalReads implements Conversation.Listener {
             ClientRequest request = new ClientRequest(
                     Kind.GETS.toString(), some, Command.get(), "gets " + names + "\r\n", Form.VALUES, null, false);
             long endMillis = cluster.nowMillis()
-                    + SimCluster.APPLYING_MILLIS
+                    + cluster.applyingMillis()
                     + cluster.options().slowWorkMillis();
             do {
                 if (!conversation.isOpen()) {
