@@ -66,6 +66,8 @@ final class Machine {
 
     int starts;
     long startedMillis;
+    /** How many changes of files came from recording the starts. Even a node that then refuses to start makes these changes. */
+    long identityChanges;
     /** How many times the machine was replaced by another machine. */
     int replaced;
 
@@ -133,9 +135,11 @@ final class Machine {
         Loop clientLoop = process.loop("client", THREAD_DELAY_NANOS);
         Loop raftLoop = threadOf("raft").equals("client") ? clientLoop : process.loop("raft", THREAD_DELAY_NANOS);
         long outputMaxBytes = limits.connectionOutputMaxBytes() + limits.itemMaxBytes() + (128 << 10);
+        long changes = disk.changesOfFiles();
         disk.incarnation = options.writesIdentity
                 ? DataDirectory.recordStart(disk, config.name(), id, disk.incarnation, world.random())
                 : DataDirectory.nextIncarnation(disk.incarnation, world.random());
+        identityChanges += disk.changesOfFiles() - changes;
         return new Environment(
                 clock,
                 new Random(world.random().nextLong()),

@@ -489,15 +489,19 @@ public class SimCluster implements Target {
         return ring;
     }
 
-    /** Tries to start the node. Requires that the node refuses to start and changes nothing on its disk. */
+    /** Tries to start the node. Requires that the node refuses to start, and changes nothing on its disk but its identity. */
     public void requireRefusal(int id) {
-        long changes = disk(id).changesOfFiles();
+        long changes = changesOfData(id);
         mayFail(id);
-        if (start(id) || disk(id).changesOfFiles() != changes) {
+        if (start(id) || changesOfData(id) != changes) {
             throw failure("Node " + id + " was to refuse to start");
         }
         machines.get(id).mayFail = false;
         machines.get(id).refusals = 0;
+    }
+
+    private long changesOfData(int id) {
+        return disk(id).changesOfFiles() - machines.get(id).identityChanges;
     }
 
     public boolean isUp(int id) {
