@@ -79,7 +79,8 @@ public final class HeapWatch {
         long storedBytes = cluster.probe(node).storedBytes();
         mostStoredBytes = Math.max(mostStoredBytes, storedBytes);
         long eachBytes = Marks.size("bytes of prepared transactions", 2 << 10, 256 << 10) + limits.batchMaxBytes();
-        long preparedMaxBytes = mostStoredBytes / 16 + cluster.config().partitions() * eachBytes;
+        long limitBytes = mostStoredBytes / 16 + cluster.config().partitions() * eachBytes;
+        long preparedMaxBytes = 2 * limitBytes; // the prepared transactions and the waiters each have this limit
         long keptMaxBytes = limits.itemHeapBytes() * 9 / 8 - storedBytes + 4 * limits.uncommittedMaxBytes();
         boolean keepsTooMuch = limits.itemHeapBytes() > 0 && memory.keptBytes() > keptMaxBytes;
         String budgets = cluster.probe(node).ledger().exceeded();
