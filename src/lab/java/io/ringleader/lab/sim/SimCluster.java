@@ -489,7 +489,7 @@ public class SimCluster implements Target {
         return ring;
     }
 
-    /** Tries to start the node. Requires that the node refuses to start, and changes nothing on its disk but its identity. */
+    /** Tries to start the node. Requires that the node refuses to start, and only records the attempt on its disk. */
     public void requireRefusal(int id) {
         long changes = changesOfData(id);
         mayFail(id);
