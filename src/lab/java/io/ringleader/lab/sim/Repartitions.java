@@ -174,8 +174,13 @@ final class Repartitions {
             target = new Closure(target.partitions(), false);
         }
         cluster.nodes().stream()
-                .filter(node -> lastError.startsWith("node " + node + " has not joined"))
+                .filter(node -> lastError.startsWith("node " + node + " has not joined") || isStranded(node))
                 .forEach(without::add);
+    }
+
+    /** Returns whether a reverted sole voter has missed the repartition. The manual says to give up its directory. */
+    private boolean isStranded(int node) {
+        return cluster.isUnaware(node) && cluster.isBehind(node);
     }
 
     /** Returns whether the command has finished. Its file has the true addresses, even if the ring does not have them yet. */

@@ -74,7 +74,6 @@ public final class Faults {
     /** The faults that are due, and wait for the next command of a client. */
     private final ArrayDeque<Fault> waiting = new ArrayDeque<>();
 
-    private boolean isPaused;
     private Scene scene;
     private Coverage coverage;
 
@@ -211,7 +210,7 @@ public final class Faults {
 
     /** During a pause, only {@link #strikeForEver} lets a fault happen. */
     public void setPaused(boolean pauses) {
-        isPaused = pauses;
+        scene.isPaused = pauses;
     }
 
     public void soon(Fault fault, int node, long maxMicros) {
@@ -233,7 +232,7 @@ public final class Faults {
     }
 
     private void strike(Fault fault, int node) {
-        if (isPaused) {
+        if (scene.isPaused) {
             return;
         }
         Random random = scene.reseed(fault.name());
@@ -255,7 +254,7 @@ public final class Faults {
     }
 
     private void repeat(Fault fault, List<Integer> victims, int times) {
-        if (isPaused) {
+        if (scene.isPaused) {
             return;
         }
         long millis = scene.aboutMillis(150);

@@ -79,7 +79,8 @@ final class MachineCopies {
     private static void revertWhenNoticed(Hit hit, MachineSnapshot snapshot) {
         SimCluster cluster = hit.cluster();
         int node = hit.node();
-        if (cluster.nodes().contains(node)
+        if (!hit.scene().isPaused
+                && cluster.nodes().contains(node)
                 && snapshot.repartitions() == cluster.repartitions()
                 && cluster.member(node).equals(snapshot.machine())
                 && cluster.nodes().stream()

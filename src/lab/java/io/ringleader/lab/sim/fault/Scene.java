@@ -38,6 +38,9 @@ public final class Scene {
     /** The snapshots that operators keep of each machine, the oldest first. */
     final Map<RingRecord.Member, List<MachineSnapshot>> snapshots = new HashMap<>();
 
+    /** See {@link Faults#setPaused}. */
+    boolean isPaused;
+
     private boolean isFrozen;
 
     public Scene(SimCluster cluster) {
