@@ -33,7 +33,7 @@ final class OtherConfiguration {
         int node = hit.node();
         Kind kind = Kind.values()[scene.random().nextInt(Kind.values().length)];
         SimCluster cluster = scene.cluster();
-        if (kind == Kind.PARTITIONS && (cluster.options().writesIdentity || cluster.isSwitching())) {
+        if (kind == Kind.PARTITIONS && cluster.isSwitching()) {
             return; // the start changes the disk before the node reads its configuration
         }
         cluster.note("another configuration for " + node + ": " + kind);
