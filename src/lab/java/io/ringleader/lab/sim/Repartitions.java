@@ -174,12 +174,12 @@ final class Repartitions {
             target = new Closure(target.partitions(), false);
         }
         cluster.nodes().stream()
-                .filter(node -> lastError.startsWith("node " + node + " has not joined") || isStranded(node))
+                .filter(node -> lastError.startsWith("node " + node + " has not joined") || isRevertedAndBehind(node))
                 .forEach(without::add);
     }
 
-    /** Returns whether a reverted sole voter has missed the repartition. The manual says to give up its directory. */
-    private boolean isStranded(int node) {
+    /** Returns whether a reverted sole voter has missed the repartition. Only the simulator can know this. */
+    private boolean isRevertedAndBehind(int node) {
         return cluster.isUnaware(node) && cluster.isBehind(node);
     }
 

@@ -489,7 +489,7 @@ public class SimCluster implements Target {
         return ring;
     }
 
-    /** Tries to start the node. Requires that the node refuses to start, and only records the attempt on its disk. */
+    /** Tries to start the node, and requires a refusal. The node may change only its identity file. */
     public void requireRefusal(int id) {
         long changes = changesOfData(id);
         mayFail(id);

@@ -34,7 +34,7 @@ final class OtherConfiguration {
         Kind kind = Kind.values()[scene.random().nextInt(Kind.values().length)];
         SimCluster cluster = scene.cluster();
         if (kind == Kind.PARTITIONS && cluster.isSwitching()) {
-            return; // the start changes the disk before the node reads its configuration
+            return; // a switching node changes its disk before it reads its configuration
         }
         cluster.note("another configuration for " + node + ": " + kind);
         cluster.kill(node);
