@@ -1,6 +1,7 @@
 package io.ringleader.node;
 
 import io.ringleader.budget.Ledger;
+import io.ringleader.net.peer.LogEnd;
 import io.ringleader.net.peer.Peers;
 import io.ringleader.node.apply.StoreCache;
 import io.ringleader.node.apply.StoreHost;
@@ -68,6 +69,11 @@ public final class NodeProbe {
     /** Returns whether the other node answers. */
     public boolean reaches(int node) {
         return peers.isReached(node);
+    }
+
+    /** See {@link Peers#logEnds}. */
+    public List<LogEnd> logEnds() {
+        return peers.logEnds();
     }
 
     /** Returns whether this process stays out of the cluster, because another process has its id. */

@@ -18,6 +18,11 @@ public record LogEnd(long log, long segment, long salt, long offset) {
         return new LogEnd(in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
+    /** Returns whether this end lies further in the log than the other end of the same log. */
+    public boolean isAfter(LogEnd other) {
+        return segment == other.segment ? offset > other.offset : segment > other.segment;
+    }
+
     public int node() {
         return (int) (log & 0xffff);
     }

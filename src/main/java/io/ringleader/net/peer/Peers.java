@@ -280,6 +280,11 @@ public final class Peers {
         return isConnected(node) ? peers.get(node).outgoing.version() : 0;
     }
 
+    /** Returns the log ends of other nodes that this node remembers. */
+    public List<LogEnd> logEnds() {
+        return book.logEnds();
+    }
+
     /** Returns the id of the node's process in the last handshake; 0 if there was none. */
     public long process(int node) {
         Peer peer = peers.get(node);

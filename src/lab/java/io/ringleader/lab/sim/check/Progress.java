@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  *   <li>every node of the core must serve reads and writes of every partition,
  *   <li>so must every healthy node that reaches a voter in the core, directly or through one other node,
  *   <li>so must every healthy proxy that has started, and could learn of a member in the core,
- *   <li>and terms must stop growing.
+ *   <li>terms must stop growing,
+ *   <li>and the nodes of the core must {@linkplain LogEndSpread share what they know} about the logs of stopped nodes.
  * </ul>
  */
 public final class Progress {
@@ -128,6 +129,7 @@ public final class Progress {
                     && !IntStream.range(0, terms.size()).map(cluster::leaderOf).allMatch(core::contains);
             wellMillis = wrong.isEmpty() && !mayStepDown ? wellMillis : cluster.nowMillis();
         }
+        new LogEndSpread(cluster, core).require();
     }
 
     /** Whether the manual promises ten election timeouts. It allows more if disks are slow, or voters must catch up. */
