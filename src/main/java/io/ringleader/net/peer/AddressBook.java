@@ -23,10 +23,10 @@ public final class AddressBook {
     static final int NODES_MAX = 2_000;
 
     /**
-     * The book keeps the ends of this many logs of each node. One is not enough: a node that was reverted
+     * The book keeps this many log ends of each node. One is not enough: a node that was reverted
      * takes a new id for its log, and an operator may then try another snapshot, which has the old id.
      */
-    static final int LOGS_MAX = 16;
+    static final int LOG_ENDS_MAX = 16;
 
     private static final long STEP = 1L << 32;
 
@@ -46,7 +46,7 @@ public final class AddressBook {
      */
     private final Map<Integer, List<InetSocketAddress>> ofRings = new HashMap<>();
 
-    /** By node: the end of each of its logs, in the order in which these log ends have arrived. */
+    /** By node: first the log ends from third nodes, then the node's own report for each log, the latest last. */
     private final SortedMap<Integer, List<LogEnd>> logEnds = new TreeMap<>();
 
     /**
@@ -83,20 +83,27 @@ public final class AddressBook {
     /**
      * Remembers how far a log of a node in the book has reached. Returns whether the book had no end of this log.
      *
-     * @param replaces whether the log end replaces an earlier end of the same log
+     * <p>A report of the log's owner replaces all ends of that log, because the owner has checked them in the handshake.
+     * A log end from a third node replaces only the ends that it {@linkplain LogEnd#covers covers}, because only the
+     * owner can tell which of two other ends reveals a revert.
      */
-    public boolean remember(LogEnd logEnd, boolean replaces) {
+    public boolean remember(LogEnd logEnd, boolean isFromOwner) {
         if (!entries.containsKey(logEnd.node())) {
             return false;
         }
         List<LogEnd> known = logEnds.computeIfAbsent(logEnd.node(), first -> new ArrayList<>());
         boolean isNew = known.stream().noneMatch(each -> each.log() == logEnd.log());
-        if (replaces || (isNew && known.size() < LOGS_MAX)) {
+        if (isFromOwner) {
             known.removeIf(each -> each.log() == logEnd.log());
             known.add(logEnd);
-            if (known.size() > LOGS_MAX) {
-                known.remove(0);
+        } else {
+            known.replaceAll(each -> logEnd.covers(each) ? logEnd : each);
+            if (known.stream().noneMatch(each -> each.covers(logEnd))) {
+                known.add(0, logEnd);
             }
+        }
+        if (known.size() > LOG_ENDS_MAX) {
+            known.remove(0);
         }
         return isNew;
     }

@@ -18,9 +18,12 @@ public record LogEnd(long log, long segment, long salt, long offset) {
         return new LogEnd(in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
-    /** Returns whether this end lies further in the log than the other end of the same log. */
-    public boolean isAfter(LogEnd other) {
-        return segment == other.segment ? offset > other.offset : segment > other.segment;
+    /**
+     * Returns whether every log that has reached this end has also reached the other end. A later segment does not
+     * prove this, because a reverted node also writes later segments.
+     */
+    public boolean covers(LogEnd other) {
+        return log == other.log && segment == other.segment && salt == other.salt && offset >= other.offset;
     }
 
     public int node() {

@@ -81,6 +81,7 @@ public final class Gossip {
         keeper.tick();
         if (!peers.nodes().isEmpty()) {
             List.copyOf(peers.nodes()).forEach(outbox::sendLogEnd);
+            spreadLogEndsOfUnreachedNodes();
             outbox.broadcast(this::describeMachine);
             settings.tick(directory.incarnation());
             sizes.ask(directory.needed());
@@ -88,6 +89,15 @@ public final class Gossip {
         // Run at the same moments as other timers of the loop, so that an idle loop wakes less often.
         long untilNextNanos = TICK_NANOS - Math.floorMod(env.clock().monotonicNanos(), TICK_NANOS);
         env.raftLoop().schedule(untilNextNanos, this::tick);
+    }
+
+    /** An unreached node may return reverted, and then reach only a node that has not seen its lost state. */
+    private void spreadLogEndsOfUnreachedNodes() {
+        for (LogEnd logEnd : book.logEnds()) {
+            if (directory.needed().contains(logEnd.node()) && !peers.isReached(logEnd.node())) {
+                List.copyOf(peers.nodes()).forEach(node -> outbox.send(node, logEnd));
+            }
+        }
     }
 
     private boolean needsAllVoters() {
@@ -159,10 +169,9 @@ public final class Gossip {
     }
 
     /**
-     * Remembers an end of another node's log. A log end from a third node may be old, so this node keeps it only if it
-     * has none, for example with a new disk. But it passes the log end on to the owner of the log. Suppose this node is
-     * new, and the owner was reverted to a snapshot and reaches no other node: otherwise this node would use its old
-     * data.
+     * Remembers an end of another node's log. If the log end comes from a third node, also passes it on to the owner of
+     * the log. Suppose this node is new, and the owner was reverted to a snapshot and reaches no other node: otherwise
+     * this node would use the owner's old data.
      */
     void onLogEnd(int from, LogEnd logEnd) {
         if (logEnd.node() == self) {

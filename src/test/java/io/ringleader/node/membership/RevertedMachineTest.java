@@ -274,6 +274,116 @@ class RevertedMachineTest {
         assertThat(isReverted(1)).isTrue();
     }
 
+    /** Node 3 meets the single node 1 before the snapshot, and is then cut off from node 1. */
+    private void takeSnapshotOfSingleNodeThatNode3HasMet(long seed) {
+        startSingleNode(seed, 1);
+        cluster.set(1, "key", "old");
+        List<RingRecord.Member> all = List.of(cluster.member(1), cluster.member(2), cluster.member(3));
+        cluster.use(3, cluster.file(cluster.ring().withVersion(3).withNodes(3, all)));
+        cluster.start(3);
+        cluster.runMillis(12_000);
+        snapshot = cluster.disk(1).copy(1);
+        cluster.world().cutBetween("node1", "node3");
+    }
+
+    /** Only node 2 sees the lost state. Afterwards, node 1 is down and cut off from node 2. */
+    private void growWriteAndRevertNode1() {
+        cluster.apply(2, 1, 2);
+        cluster.runUntil(() -> cluster.raft(1).configuration().voters().size() == 2, 10_000, "node 2 votes");
+        cluster.set(2, "key", "new");
+        cluster.kill(1);
+        cluster.replaceDisk(1, snapshot);
+        cluster.world().cutBetween("node1", "node2");
+    }
+
+    private void mendLinksOfNode3With(int node) {
+        cluster.world().mendLink("node3", "node" + node);
+        cluster.world().mendLink("node" + node, "node3");
+    }
+
+    private void requireThatNode3AloneRevealsTheRevert() {
+        cluster.runMillis(2_000);
+        cluster.kill(2);
+        mendLinksOfNode3With(1);
+        cluster.start(1);
+        cluster.runUntil(() -> cluster.probe(3).reaches(1), 10_000, "node 3 reaches node 1");
+
+        assertThat(cluster.client(3).ask("get key")).startsWith("SERVER_ERROR");
+    }
+
+    @Test
+    void aNodeThatWasDownLearnsOfTheLostStateFromAThirdNode() {
+        takeSnapshotOfSingleNodeThatNode3HasMet(18);
+        cluster.kill(3);
+        growWriteAndRevertNode1();
+        cluster.start(3);
+
+        requireThatNode3AloneRevealsTheRevert();
+    }
+
+    @Test
+    void aNodeThatWasCutOffLearnsOfTheLostStateFromAThirdNode() {
+        takeSnapshotOfSingleNodeThatNode3HasMet(19);
+        cluster.use(2, cluster.configurationOf(3));
+        cluster.start(2);
+        cluster.runUntil(() -> cluster.probe(3).reaches(2), 5_000, "node 3 reaches node 2");
+        growWriteAndRevertNode1();
+
+        requireThatNode3AloneRevealsTheRevert();
+    }
+
+    /** The log of the reverted node has outgrown the lost state, so node 3 cannot tell which log end matters. */
+    @Test
+    void aNodeThatHasSeenTheRevertedLogGrowStillRevealsTheRevert() {
+        takeSnapshotOfSingleNodeThatNode3HasMet(20);
+        cluster.kill(3);
+        growWriteAndRevertNode1();
+        cluster.world().cutBetween("node2", "node3");
+        mendLinksOfNode3With(1);
+        cluster.start(1);
+        cluster.start(3);
+        cluster.runUntil(() -> cluster.probe(3).reaches(1), 10_000, "node 3 reaches node 1");
+        cluster.kill(1);
+        mendLinksOfNode3With(2);
+        cluster.runUntil(() -> cluster.probe(3).reaches(2), 10_000, "node 3 reaches node 2");
+        cluster.start(1);
+        cluster.runMillis(3_000);
+
+        assertThat(isReverted(1)).isTrue();
+    }
+
+    @Test
+    void aNodeRemembersTheLostStateFromAThirdNodeAfterARestart() {
+        takeSnapshotOfSingleNodeThatNode3HasMet(22);
+        cluster.kill(3);
+        cluster.kill(1);
+        cluster.start(1); // the lost state is in another segment than the log end that node 3 has
+        growWriteAndRevertNode1();
+        cluster.start(3);
+        cluster.runMillis(12_000);
+        cluster.kill(2);
+        cluster.kill(3);
+        cluster.start(3);
+
+        requireThatNode3AloneRevealsTheRevert();
+    }
+
+    @Test
+    void logEndsFromThirdNodesDoNotSilenceAHealthyNode() {
+        cluster = OneThreadCluster.onePartition(21);
+        long server = cluster.raft(3).id();
+        cluster.world().cutBetween("node2", "node3");
+        for (int starts = 0; starts < 3; starts++) {
+            cluster.set(1, "key", "new");
+            cluster.crash(3);
+            cluster.start(3);
+            cluster.runMillis(3_000);
+        }
+
+        assertThat(isReverted(3)).isFalse();
+        assertThat(cluster.raft(3).id()).isEqualTo(server);
+    }
+
     @Test
     void aFormerSingleNodeThatIsCutOffWaitsEvenIfTheRingHasOneReplicaAgain() {
         startSingleNode(12, 8);

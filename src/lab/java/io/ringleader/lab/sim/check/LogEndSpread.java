@@ -51,6 +51,6 @@ final class LogEndSpread {
     }
 
     private boolean knows(int node, LogEnd seen) {
-        return cluster.probe(node).logEnds().stream().anyMatch(own -> own.log() == seen.log() && !seen.isAfter(own));
+        return cluster.probe(node).logEnds().stream().anyMatch(own -> own.covers(seen));
     }
 }
