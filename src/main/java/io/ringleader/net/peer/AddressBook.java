@@ -4,8 +4,10 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -46,7 +48,7 @@ public final class AddressBook {
      */
     private final Map<Integer, List<InetSocketAddress>> ofRings = new HashMap<>();
 
-    /** By node: first the log ends from third nodes, then the node's own report for each log, the latest last. */
+    /** By node: its log ends. Reports of the node itself are added at the end, and reports of third nodes at the front. */
     private final SortedMap<Integer, List<LogEnd>> logEnds = new TreeMap<>();
 
     /**
@@ -83,7 +85,7 @@ public final class AddressBook {
     /**
      * Remembers how far a log of a node in the book has reached. Returns whether the book had no end of this log.
      *
-     * <p>A report of the log's owner replaces all ends of that log, because the owner has checked them in the handshake.
+     * <p>A report of the log's owner replaces all ends of that log, because this node has sent them to the owner.
      * A log end from a third node replaces only the ends that it {@linkplain LogEnd#covers covers}, because only the
      * owner can tell which of two other ends reveals a revert.
      */
@@ -103,9 +105,20 @@ public final class AddressBook {
             }
         }
         if (known.size() > LOG_ENDS_MAX) {
-            known.remove(0);
+            known.remove(indexToEvict(known));
         }
         return isNew;
+    }
+
+    /** Prefers the oldest report of a third node about a log that has another end, so that no log is forgotten. */
+    private static int indexToEvict(List<LogEnd> known) {
+        Set<Long> logs = new HashSet<>();
+        for (int i = known.size() - 1; i > 0; i--) {
+            if (!logs.add(known.get(i).log())) {
+                return i;
+            }
+        }
+        return 0;
     }
 
     /** Returns the highest known incarnation of the node; 0 if none is known. */

@@ -62,13 +62,13 @@ class AddressBookTest {
     }
 
     @Test
-    void thirdNodesCannotPushOutWhatTheOwnerHasReported() {
+    void aFullBookKeepsTheReportOfTheOwnerAndTheNewestReportOfAThirdNode() {
         AddressBook book = bookWith(SEEN);
 
         for (int segment = 8; segment < 100; segment++) {
             book.remember(new LogEnd(4, segment, segment, 100), false);
         }
 
-        assertThat(book.logEndsOf(4)).hasSize(AddressBook.LOG_ENDS_MAX).endsWith(SEEN);
+        assertThat(book.logEndsOf(4)).hasSize(AddressBook.LOG_ENDS_MAX).startsWith(new LogEnd(4, 99, 99, 100)).endsWith(SEEN);
     }
 }
