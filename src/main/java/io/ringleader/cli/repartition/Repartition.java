@@ -118,6 +118,22 @@ public final class Repartition {
         return plan;
     }
 
+    /**
+     * Returns a warning if the file names nodes outside the ring of the last {@link #plan}. A reverted node that was once
+     * alone reports its old ring until it meets a later member.
+     */
+    public Optional<String> warning() {
+        List<Integer> outsiders = members.given().stream()
+                .map(NodeTarget::id)
+                .filter(node -> node != 0 && !plan.ring().has(node))
+                .toList();
+        return outsiders.isEmpty()
+                ? Optional.empty()
+                : Optional.of("WARNING: your file names nodes " + outsiders + ", but the ring in force has only nodes "
+                        + plan.ring().nodeIds() + ". If nodes " + outsiders + " are members, start them first, because"
+                        + " the running nodes may have been reverted to a snapshot.");
+    }
+
     private void check() throws InterruptedException {
         List<Checked> answers = order(Step.CHECK, wanted, 0, nodes).values().stream()
                 .map(Checked::of)

@@ -54,6 +54,7 @@ public final class RepartitionCommand extends Subcommand {
         RepartitionPlan plan = repartition.plan();
         if (plan.stage() == RepartitionPlan.Stage.OPEN) {
             announce(plan);
+            repartition.warning().ifPresent(out()::println);
             if (!isConfirmed) {
                 requireYes("Begin the outage? You cannot cancel it.", "nothing has changed");
             }

@@ -150,7 +150,7 @@ public final class RevertGuard {
             Marks.reached("a node notices that it has missed a repartition");
             log.error(
                     "THE CLUSTER WAS REPARTITIONED WITHOUT THIS NODE, says node {}. This node was absent, or its machine"
-                            + " was reverted to a snapshot. Its replicas are outdated, and neither vote nor answer clients."
+                            + " was reverted to a snapshot. Its replicas are probably outdated, and neither vote nor answer clients."
                             + " See \"A node has missed a repartition\" in docs/rare-procedures.md.",
                     node);
         }

@@ -69,6 +69,9 @@ class AddressBookTest {
             book.remember(new LogEnd(4, segment, segment, 100), false);
         }
 
-        assertThat(book.logEndsOf(4)).hasSize(AddressBook.LOG_ENDS_MAX).startsWith(new LogEnd(4, 99, 99, 100)).endsWith(SEEN);
+        assertThat(book.logEndsOf(4))
+                .hasSize(AddressBook.LOG_ENDS_MAX)
+                .startsWith(new LogEnd(4, 99, 99, 100))
+                .endsWith(SEEN);
     }
 }
