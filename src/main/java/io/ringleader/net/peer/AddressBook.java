@@ -110,7 +110,7 @@ public final class AddressBook {
         return isNew;
     }
 
-    /** Prefers the oldest report of a third node about a log that has another end, so that no log is forgotten. */
+    /** Prefers an old report of a third node about a log with several ends, so that the log keeps its last end. */
     private static int indexToEvict(List<LogEnd> known) {
         Set<Long> logs = new HashSet<>();
         for (int i = known.size() - 1; i > 0; i--) {
