@@ -136,10 +136,13 @@ final class Machine {
         Loop raftLoop = threadOf("raft").equals("client") ? clientLoop : process.loop("raft", THREAD_DELAY_NANOS);
         long outputMaxBytes = limits.connectionOutputMaxBytes() + limits.itemMaxBytes() + (128 << 10);
         long changes = disk.changesOfFiles();
-        disk.incarnation = options.writesIdentity
-                ? DataDirectory.recordStart(disk, config.name(), id, disk.incarnation, world.random())
-                : DataDirectory.nextIncarnation(disk.incarnation, world.random());
-        identityChanges += disk.changesOfFiles() - changes;
+        try {
+            disk.incarnation = options.writesIdentity
+                    ? DataDirectory.recordStart(disk, config.name(), id, disk.incarnation, world.random())
+                    : DataDirectory.nextIncarnation(disk.incarnation, world.random());
+        } finally {
+            identityChanges += disk.changesOfFiles() - changes;
+        }
         return new Environment(
                 clock,
                 new Random(world.random().nextLong()),

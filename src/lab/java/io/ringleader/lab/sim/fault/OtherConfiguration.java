@@ -51,7 +51,10 @@ final class OtherConfiguration {
             int wrongNumber = cluster.configurationOf(node).partitions();
             cluster.start(node);
             cluster.configure(node, right);
-            hit.lasts("another configuration", () -> requireNoJoinAndRestart(scene, node, wrongNumber));
+            hit.lasts("another configuration", () -> {
+                requireNoJoinAndRestart(scene, node, wrongNumber);
+                correct(scene, node); // an overlapping fault may have changed another setting
+            });
         }
     }
 
