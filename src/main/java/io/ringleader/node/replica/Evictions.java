@@ -220,9 +220,10 @@ public final class Evictions implements StoreCache.Listener {
                                 && health.of(Servers.nodeOf(voter), nowNanos).hasDisk());
     }
 
+    /** Uses the ring unless this node votes, because a learner may still know only the voters of an old snapshot. */
     private boolean reachesQuorum(int partition) {
         PartitionGroup group = groups.get(partition);
-        List<Integer> nodes = group == null || group.voters().isEmpty() ? groups.assigned(partition) : group.voters();
+        List<Integer> nodes = group == null || !group.raft.isVoter() ? groups.assigned(partition) : group.voters();
         return 2 * nodes.stream().filter(health::isConnected).count() > nodes.size();
     }
 

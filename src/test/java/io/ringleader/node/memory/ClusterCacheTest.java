@@ -6,10 +6,13 @@ import static io.ringleader.memcached.BinaryPackets.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
+import io.ringleader.gateway.Servers;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
+import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
 import io.ringleader.storage.ClusterFile;
 import java.io.IOException;
@@ -213,6 +216,44 @@ class ClusterCacheTest {
         assertThat(cluster.rafts(2).get(withPages).lastIndex()).isZero();
 
         assertThat(cluster.client(2).ask(set)).isEqualTo("STORED");
+    }
+
+    /** The pages move from node 1 over node 2 to node 3. Node 3 gets a snapshot whose only voter is the stopped node 1. */
+    @Test
+    void aWriteGetsRoomFromAPartitionWhoseNewReplicaStillNamesFormerVoters() {
+        cluster = running(options -> {
+            options.replicas = 1;
+            options.partitions = 16;
+            options.memoryBytes = MEMORY_BYTES;
+            options.cachePrefixes = List.of("");
+        });
+        cluster.runMillis(2_000);
+        Ring withoutNode1 = cluster.ring()
+                .withNodes(1, List.of(cluster.member(2), cluster.member(3)))
+                .ring();
+        int withPages = cluster.ledBy(1).stream()
+                .filter(withoutNode1.partitionsOf(2)::contains)
+                .findFirst()
+                .orElseThrow();
+        String set = TextClient.set(cluster.keyOf(cluster.ledBy(3).get(0), 1), 0, "x".repeat(16_000));
+        store(1, 150, i -> cluster.keyOf(withPages, i));
+        cluster.probe(1).takeSnapshot(withPages);
+        cluster.runMillis(1_000);
+        cluster.apply(1, 2, 3);
+        cluster.awaitPlacement();
+        cluster.putAway(1);
+        RingRecord last = cluster.ring().withVersion(3).withNodes(1, List.of(cluster.member(3)));
+        assertThat(cluster.order(3, last)).isEqualTo("STORED");
+        cluster.runUntil(() -> namesNode1(cluster.rafts(3).get(withPages)), 20_000, "node 3 has the snapshot");
+        cluster.world().clogLink("node2", "node3", 200);
+        cluster.runMillis(100);
+
+        assertThat(cluster.client(3).ask(set)).isEqualTo("STORED");
+    }
+
+    private static boolean namesNode1(Raft replica) {
+        return replica != null
+                && replica.configuration().voters().stream().anyMatch(voter -> Servers.nodeOf(voter) == 1);
     }
 
     /** Both nodes are full, and node 2 must take all pages. Node 1 may be evicting its half, too. */
