@@ -220,10 +220,15 @@ public final class Evictions implements StoreCache.Listener {
                                 && health.of(Servers.nodeOf(voter), nowNanos).hasDisk());
     }
 
-    /** Uses the ring unless this node votes, because a learner may still know only the voters of an old snapshot. */
+    /** A node that does not vote also tries the ring, because a learner may know only the voters of an old snapshot. */
     private boolean reachesQuorum(int partition) {
         PartitionGroup group = groups.get(partition);
-        List<Integer> nodes = group == null || !group.raft.isVoter() ? groups.assigned(partition) : group.voters();
+        boolean isVoter = group != null && group.raft.isVoter();
+        return (group != null && reachesMajority(group.voters()))
+                || (!isVoter && reachesMajority(groups.assigned(partition)));
+    }
+
+    private boolean reachesMajority(List<Integer> nodes) {
         return 2 * nodes.stream().filter(health::isConnected).count() > nodes.size();
     }
 
