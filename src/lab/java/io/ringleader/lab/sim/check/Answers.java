@@ -6,6 +6,7 @@ import io.ringleader.gateway.session.NodeCommands;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Fault;
@@ -170,8 +171,8 @@ public final class Answers {
         private final int node;
         private final boolean isProxy;
 
-        /** How long a command may wait for a proxy that is not ready yet. */
-        private final long startMillis;
+        /** The process of the proxy, if it was ready when the client began to connect; otherwise null. */
+        private final SimProxy readyProxy;
 
         private final ArrayDeque<Asked> waiting = new ArrayDeque<>();
         private int silent;
@@ -188,7 +189,9 @@ public final class Answers {
         Judge(int node) {
             this.node = node;
             isProxy = Proxies.isProxy(node);
-            startMillis = isProxy && !cluster.proxies().started().contains(node) ? Schema.COMMAND.fallback() : 0;
+            readyProxy = isProxy && cluster.proxies().started().contains(node)
+                    ? cluster.proxies().get(node)
+                    : null;
             mayBeClosed = !isProxy && cluster.options().settings.get(Schema.CLIENT_IDLE) > 0;
         }
 
@@ -340,12 +343,17 @@ public final class Answers {
                     asked.command.startsWith("gat") || (hasBegunTransaction && asked.command.startsWith("get"));
             int commands =
                     isByKey ? asked.command.trim().split(" ").length - (asked.command.startsWith("gat") ? 2 : 1) : 1;
-            return waitedMillis - startMillis
+            return waitedMillis - startMillis()
                             > (2 * Math.max(1 + answer.length() / wholeGetBytes(), commands) + asked.silent)
                                     * (cluster.options().commandTimeoutMillis + SLACK_MILLIS)
                     && troublesOf(asked).stream()
                             .noneMatch(each ->
                                     each.is(Fault.Trait.LATE) && (each.nodes.isEmpty() || each.nodes.contains(node)));
+        }
+
+        /** Returns how long a command may wait for a starting proxy. A connection may reach the next process of the proxy. */
+        private long startMillis() {
+            return isProxy && cluster.proxies().get(node) != readyProxy ? Schema.COMMAND.fallback() : 0;
         }
 
         private List<Trouble> troublesOf(Asked asked) {
