@@ -130,9 +130,8 @@ public final class Repartition {
         return outsiders.isEmpty()
                 ? Optional.empty()
                 : Optional.of("WARNING: your file names nodes " + outsiders + ", but the ring in force has only nodes "
-                        + plan.ring().nodeIds() + ". If nodes " + outsiders
-                        + " are members, do not continue before you have started them, because"
-                        + " the running nodes may have been reverted to a snapshot.");
+                        + plan.ring().nodeIds() + ". The running nodes may have been reverted to a snapshot. If nodes "
+                        + outsiders + " are members, start them before you continue.");
     }
 
     private void check() throws InterruptedException {

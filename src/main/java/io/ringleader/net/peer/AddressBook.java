@@ -110,7 +110,14 @@ public final class AddressBook {
         return isNew;
     }
 
-    /** Prefers an old report of a third node about a log with several ends, so that the log keeps its last end. */
+    /** Adds the {@link #logEnds} of an earlier process, and keeps their order. */
+    public void restore(List<LogEnd> kept) {
+        for (int i = kept.size() - 1; i >= 0; i--) {
+            remember(kept.get(i), false);
+        }
+    }
+
+    /** Evicts from a log with several ends if possible, so that the book still knows each log. */
     private static int indexToEvict(List<LogEnd> known) {
         Set<Long> logs = new HashSet<>();
         for (int i = known.size() - 1; i > 0; i--) {

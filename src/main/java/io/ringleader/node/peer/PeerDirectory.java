@@ -97,9 +97,7 @@ public final class PeerDirectory {
         // The log ends of other copies say nothing about the real nodes. Suppose a copy from a test cluster replaces a
         // dead node: the real nodes would conclude from these log ends that their logs were reverted.
         if (isCopy || !kept.actsAsCopy()) {
-            for (int i = kept.logEnds().size() - 1; i >= 0; i--) {
-                book.remember(kept.logEnds().get(i), false); // inserts at the front, so the order is kept
-            }
+            book.restore(kept.logEnds());
         }
     }
 
