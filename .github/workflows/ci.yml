@@ -3,8 +3,7 @@ on:
   push:
     branches: [main] # other branches run through their pull requests
   pull_request:
-  schedule:
-    - cron: "17 2 * * *"
+  workflow_call: # from nightly.yml
 permissions:
   contents: read
 jobs:
