@@ -39,7 +39,11 @@ final class ClusterFile {
 
     /** Other ids would give another ring, and Ringlet cannot move data. So the first start notes the ids. */
     static void requireSameIds(List<Node> nodes, Path directory) throws IOException {
-        Path note = Files.createDirectories(directory).resolve("node-ids");
+        if (Files.exists(directory.resolve("node-ids"))) {
+            throw new IOException(directory + " is from an earlier Ringlet, whose replicas had other ids. Delete the"
+                    + " directories of all nodes. For \"make ringlet\", delete target/ringlet.");
+        }
+        Path note = Files.createDirectories(directory).resolve("nodes");
         String ids = ids(nodes).toString();
         String firstIds = Files.exists(note) ? Files.readString(note) : "";
         if (firstIds.isEmpty()) {

@@ -7,6 +7,11 @@ import java.net.InetSocketAddress;
 record Node(long id, InetAddress host, int port) {
     static final int PORTS = 2 + Ring.PARTITIONS;
 
+    /** Replica 501 is at node 5, in partition 1. No two groups share an id, so the library refuses a wrong directory. */
+    long replicaId(int partition) {
+        return 100 * id + partition;
+    }
+
     InetSocketAddress clientAddress() {
         return new InetSocketAddress(host, port);
     }

@@ -46,10 +46,11 @@ final class Replicas {
 
     /** After a restart, the replica loads its snapshot into the empty {@link Partition}, and applies the later entries. */
     private static Replica start(Ring ring, Node self, int partition, Path directory) throws IOException {
-        Map<Long, Node> voters = ring.nodesOf(partition).stream().collect(toMap(Node::id, node -> node));
+        Map<Long, Node> voters =
+                ring.nodesOf(partition).stream().collect(toMap(node -> node.replicaId(partition), node -> node));
         // The first record of the log names this replica, and all voters of its group.
-        Created identity =
-                Created.voter(self.id(), voters.keySet().stream().sorted().toList());
+        Created identity = Created.voter(
+                self.replicaId(partition), voters.keySet().stream().sorted().toList());
         LongFunction<InetSocketAddress> addresses = id -> voters.get(id).raftAddress(partition);
         Settings settings = new Settings(TIMING, REQUEST_TIMEOUT, SNAPSHOT_AFTER_LOG_BYTES);
         return Replica.start(directory, identity, addresses, new Partition(), settings);

@@ -59,6 +59,20 @@ class NodesTest {
     }
 
     @Test
+    void theIdOfAReplicaNamesItsNodeAndItsPartition() {
+        assertThat(LocalPartitions.NODES.get(4).replicaId(1)).isEqualTo(501);
+    }
+
+    @Test
+    void aDirectoryOfAnEarlierRingletIsRefusedWithAdvice(@TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("node-ids"), "[1, 2, 3]");
+
+        assertThatIOException()
+                .isThrownBy(() -> ClusterFile.requireSameIds(LocalPartitions.nodes(3), directory))
+                .withMessageContainingAll("earlier Ringlet", "delete target/ringlet");
+    }
+
+    @Test
     void aDirectoryAcceptsOnlyTheNodesOfItsFirstStart(@TempDir Path directory) throws IOException {
         ClusterFile.requireSameIds(LocalPartitions.nodes(3), directory);
 

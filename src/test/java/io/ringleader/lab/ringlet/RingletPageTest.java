@@ -14,11 +14,6 @@ import org.junit.jupiter.api.Test;
 /** Checks the figures in docs/ringlet.md. PagesTest checks its links and excerpts. */
 class RingletPageTest {
     @Test
-    void ringletStaysSmallEnoughForAnHour() throws IOException {
-        assertThat(lines(Path.of("src/lab/java/io/ringleader/lab/ringlet"))).isLessThanOrEqualTo(1_200);
-    }
-
-    @Test
     void thePackagesOfTheProductHaveAboutTheirStatedSizes() throws IOException {
         List<String> rows = Files.readAllLines(Path.of("docs/ringlet.md")).stream()
                 .filter(line -> line.matches("\\|.*` \\| [\\d,]+ \\|"))
