@@ -1,0 +1,197 @@
+package io.ringleader.driver;
+
+import io.ringleader.driver.CheckStep.Kind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/** Plays the steps of a {@link StateMachineCheck} at replica A, and later at replica B, which must agree with A. */
+final class CheckReplay {
+    /** If chance decides the bytes of a snapshot, this many snapshots show it with near certainty. */
+    private static final int RELOADS = 64;
+
+    /**
+     * What a step has returned.
+     *
+     * @param bytes a copy of the result, or null. For {@code INSTALL}, the snapshot of A
+     * @param returned the machine's own array
+     * @param thrown the class of the exception of a query, or null. The message may name an object's address
+     */
+    record Outcome(byte[] bytes, byte[] returned, Class<?> thrown) {
+        static Outcome of(byte[] result) {
+            return new Outcome(result == null ? null : result.clone(), result, null);
+        }
+
+        boolean agreesWith(Outcome other) {
+            return Arrays.equals(bytes, other.bytes) && Objects.equals(thrown, other.thrown);
+        }
+    }
+
+    private final Supplier<? extends StateMachine> machines;
+    private final int seed;
+    private final List<CheckStep> steps;
+    private final List<Outcome> atA = new ArrayList<>();
+    private final CheckFailure failureAtA;
+
+    /** Null after a fault, because equal states with different histories may be saved differently. */
+    private byte[] lastSnapshotOfA;
+
+    /** Plays the steps at A. */
+    CheckReplay(Supplier<? extends StateMachine> machines, int seed, List<CheckStep> steps) {
+        this.machines = machines;
+        this.seed = seed;
+        this.steps = steps;
+        try (CheckMachine a = new CheckMachine(machines)) {
+            failureAtA = playAtA(a);
+        }
+    }
+
+    private CheckFailure playAtA(CheckMachine a) {
+        try {
+            for (CheckStep step : steps) {
+                atA.add(step.isCall() ? call(a, step) : Outcome.of(step.kind() == Kind.INSTALL ? a.save() : null));
+            }
+            lastSnapshotOfA = CheckRule.testedBy(steps) == CheckRule.DETERMINISM ? a.save() : null;
+        } catch (Exception | AssertionError e) {
+            return failure(CheckRule.NO_EXCEPTION, atA.size(), describeStep(atA.size()) + " throws " + e, e);
+        }
+        for (Outcome outcome : atA) {
+            if (!Arrays.equals(outcome.bytes, outcome.returned)) {
+                String ending = "the array of the result " + CheckText.quote(outcome.bytes, outcome.returned)
+                        + " now contains " + CheckText.quote(outcome.returned, outcome.bytes);
+                return failure(CheckRule.STABLE_RESULT, steps.size(), ending, null);
+            }
+        }
+        return null;
+    }
+
+    /** Returns null if the machine has kept all rules. */
+    CheckFailure playAtB() {
+        if (failureAtA != null) {
+            return failureAtA;
+        }
+        byte[] lastSnapshot;
+        try (CheckMachine b = new CheckMachine(machines)) {
+            int place = 0;
+            try {
+                for (; place < steps.size(); place++) {
+                    String difference = playAtB(b, place);
+                    if (difference != null) {
+                        return disagreement(place, describeStep(place) + " " + difference, null);
+                    }
+                }
+                lastSnapshot = lastSnapshotOfA == null ? null : b.save();
+            } catch (Exception | AssertionError e) {
+                return disagreement(place, describeStep(place) + ", but at B the machine throws " + e, e);
+            }
+        }
+        if (lastSnapshot != null && holdDifferentStates(lastSnapshotOfA, lastSnapshot)) {
+            String ending = "save writes " + CheckText.quote(lastSnapshotOfA, lastSnapshot) + " at A, but "
+                    + CheckText.quote(lastSnapshot, lastSnapshotOfA) + " at B";
+            return disagreement(steps.size(), ending, null);
+        }
+        return null;
+    }
+
+    /** Returns how the outcome differs from the expected outcome, or null. */
+    private String playAtB(CheckMachine b, int place) throws IOException {
+        CheckStep step = steps.get(place);
+        switch (step.kind()) {
+            case APPLY, QUERY -> {
+                return step.isOnlyAtA() ? null : difference(atA.get(place), "at A", call(b, step), "at B");
+            }
+            case COPY -> {
+                Outcome outcome = call(b, step);
+                int last = place - 1;
+                while (steps.get(last).kind() != Kind.APPLY) {
+                    last--;
+                }
+                // After other commands, the client may have got its result, and then ignores the result of the copy.
+                return step.isCopyOf(steps.get(last))
+                        ? difference(atA.get(last), "the first time", outcome, "now")
+                        : null;
+            }
+            case SAVE -> b.save();
+            case RESTART -> b.restart();
+            case INSTALL -> b.load(atA.get(place).bytes);
+        }
+        return null;
+    }
+
+    private static Outcome call(CheckMachine machine, CheckStep step) {
+        try {
+            return Outcome.of(machine.call(step));
+        } catch (RuntimeException e) {
+            if (step.kind() != Kind.QUERY) {
+                throw e;
+            }
+            return new Outcome(null, null, e.getClass());
+        }
+    }
+
+    private static String difference(Outcome expected, String where, Outcome actual, String whereActual) {
+        return expected.agreesWith(actual)
+                ? null
+                : CheckText.outcome(expected, actual) + " " + where + ", but " + CheckText.outcome(actual, expected)
+                        + " " + whereActual;
+    }
+
+    /**
+     * Different bytes prove nothing: {@code save} may choose an order by chance and compress it, or write the date. So new
+     * machines load each snapshot and save it again. The states differ only if each snapshot always gives the same bytes,
+     * and these bytes are not those of the other snapshot in another order.
+     */
+    private boolean holdDifferentStates(byte[] first, byte[] second) {
+        if (Arrays.equals(first, second)) {
+            return false;
+        }
+        byte[][] savedAgain = new byte[2][];
+        for (int i = 0; i < RELOADS; i++) {
+            int which = Integer.bitCount(i) % 2; // no period, so a clock or a counter cannot follow the turns
+            try (CheckMachine machine = new CheckMachine(machines)) {
+                machine.load(which == 0 ? first : second);
+                byte[] saved = machine.save();
+                Arrays.sort(saved);
+                boolean isUnstable = savedAgain[which] != null && !Arrays.equals(saved, savedAgain[which]);
+                if (isUnstable || Arrays.equals(saved, savedAgain[1 - which])) {
+                    return false;
+                }
+                savedAgain[which] = saved;
+            } catch (Exception | AssertionError e) {
+                return false; // the rule for restarts reports this mistake
+            }
+        }
+        return true;
+    }
+
+    /** Returns the failure of a script that has made these calls. */
+    CheckFailure failureOfScript(Throwable cause) {
+        return failure(CheckRule.SCRIPT, steps.size(), "the script throws " + cause, cause);
+    }
+
+    private CheckFailure disagreement(int place, String ending, Throwable cause) {
+        return failure(CheckRule.testedBy(stepsUpTo(place)), place, ending, cause);
+    }
+
+    /** @param ending replaces the line of the step at this place */
+    private CheckFailure failure(CheckRule rule, int place, String ending, Throwable cause) {
+        List<String> lines = new ArrayList<>();
+        for (int i = 0; i < place; i++) {
+            Outcome outcome = atA.get(i);
+            lines.add(describeStep(i) + (steps.get(i).isCall() ? " " + CheckText.outcome(outcome, outcome) : ""));
+        }
+        lines.add(ending);
+        return new CheckFailure(seed, rule, stepsUpTo(place), lines, cause);
+    }
+
+    private List<CheckStep> stepsUpTo(int place) {
+        return List.copyOf(steps.subList(0, Math.min(place + 1, steps.size())));
+    }
+
+    private String describeStep(int place) {
+        return place < steps.size() ? CheckText.step(steps.get(place)) : "save";
+    }
+}

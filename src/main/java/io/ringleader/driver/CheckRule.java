@@ -1,0 +1,86 @@
+package io.ringleader.driver;
+
+import io.ringleader.driver.CheckStep.Kind;
+import java.util.List;
+
+/**
+ * The rules of {@link StateMachineCheck}. The check reports the first rule that a machine breaks, because each remedy
+ * assumes that the earlier rules hold.
+ */
+enum CheckRule {
+    SCRIPT(
+            "the script has failed",
+            "A script must end without an exception.",
+            "See the cause of this error. If query may throw, catch its exception in the script."),
+    NO_EXCEPTION(
+            "the machine has thrown an exception",
+            "apply and save must not throw, because an exception stops the replica.",
+            "Let apply return an error as its result, or check the command before you submit it."),
+    STABLE_RESULT(
+            "a result has changed after its call",
+            "The machine must not change an array that it has returned, because another thread reads it.",
+            "Return a new array."),
+    DETERMINISM(
+            "two replicas disagree after the same calls",
+            "The state and the results must depend only on the commands.",
+            "Use no clock, random number, static field or identity hash code. Put times and random\n"
+                    + "numbers into the command. Keep local timers and metrics out of results and snapshots."),
+    QUERY(
+            "two replicas disagree after only one has answered a question",
+            "query must change nothing.",
+            "Move the change into a command. Even get changes a LinkedHashMap in access order."),
+    SAVE(
+            "two replicas disagree after only one has saved a snapshot",
+            "save must change nothing.",
+            "Let save only read the state. It must not drain, sort or clean up a collection."),
+    RESTART(
+            "a restart from a snapshot has gone wrong",
+            "load must restore all that decides a later result.",
+            "Save and load each field, and flush your own streams at the end of save.\n"
+                    + "Let no result depend on the order of a HashMap or HashSet."),
+    INSTALL(
+            "a replica has gone wrong after it has loaded the leader's snapshot",
+            "load must replace the whole state, even in a used machine.",
+            "Let load first clear each collection and cache, and set each field."),
+    COPY(
+            "a repeated command has gone wrong",
+            "A copy of a command must change nothing, and must not get another result than the original.",
+            "Give each command a client id and a number. Remember the last number and result of each\n"
+                    + "client. If a number is not higher, only return this result (section 8 of the Raft paper)."),
+    RESTART_AND_COPY(
+            "a repeated command has gone wrong after a restart",
+            "A machine must recognize a copy of a command even after load.",
+            "Save and load the last number and result of each client.");
+
+    final String headline;
+    final String text;
+    final String remedy;
+
+    CheckRule(String headline, String text, String remedy) {
+        this.headline = headline;
+        this.text = text;
+        this.remedy = remedy;
+    }
+
+    /** Returns the rule that is broken if the replicas disagree after these steps. */
+    static CheckRule testedBy(List<CheckStep> steps) {
+        if (has(steps, Kind.COPY)) {
+            return has(steps, Kind.RESTART) ? RESTART_AND_COPY : COPY;
+        } else if (has(steps, Kind.INSTALL)) {
+            return INSTALL;
+        } else if (has(steps, Kind.RESTART)) {
+            return RESTART;
+        } else if (has(steps, Kind.SAVE)) {
+            return SAVE;
+        }
+        return steps.stream().anyMatch(CheckStep::isOnlyAtA) ? QUERY : DETERMINISM;
+    }
+
+    private static boolean has(List<CheckStep> steps, Kind kind) {
+        return steps.stream().anyMatch(step -> step.kind() == kind);
+    }
+
+    boolean isBefore(CheckRule other) {
+        return compareTo(other) < 0;
+    }
+}

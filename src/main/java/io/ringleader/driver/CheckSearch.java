@@ -1,0 +1,200 @@
+package io.ringleader.driver;
+
+import io.ringleader.driver.CheckStep.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/** One run of a {@link StateMachineCheck}: it tries all seeds and faults, and shrinks the simplest failure. */
+final class CheckSearch {
+    private static final int SEEDS = 100;
+    private static final int PLACES_PER_FAULT = 5;
+
+    /** The calls of these seeds stay in memory, because replica B plays them again after the pause. */
+    private static final int DELAYED_SEEDS = 10;
+
+    private static final int SHRINK_ATTEMPTS_MAX = 2_000;
+
+    /** A clock that counts milliseconds moves in this time. */
+    private static final long SHRINK_PAUSE_NANOS = 1_100_000;
+
+    private final Supplier<? extends StateMachine> machines;
+    private final StateMachineCheck.Script script;
+    private final Duration pause;
+    private StateMachine lastMachine;
+    private CheckFailure simplest;
+
+    /** @param pause between the replicas A and B, for some of the calls */
+    CheckSearch(Supplier<? extends StateMachine> machines, StateMachineCheck.Script script, Duration pause) {
+        this.machines = machines;
+        this.script = script;
+        this.pause = pause;
+    }
+
+    void run() {
+        List<CheckReplay> delayed = new ArrayList<>();
+        long pauseEndNanos = System.nanoTime();
+        for (int seed = 0; seed < SEEDS && isWorthTrying(CheckRule.DETERMINISM); seed++) {
+            // With small seeds, the first numbers of a Random are nearly equal.
+            Random random = new Random(new SplittableRandom(seed).nextLong());
+            List<CheckStep> calls = record(seed, random);
+            if (seed < DELAYED_SEEDS) {
+                // Shrinking cannot afford the pause, so short beginnings of the script are tried, too.
+                for (int count = calls.size(); count > 0; count = count * 2 / 3) {
+                    delayed.add(replay(seed, calls.subList(0, count)));
+                }
+                pauseEndNanos = System.nanoTime() + pause.toNanos();
+            }
+            tryFaults(seed, calls, random);
+        }
+        waitUntil(pauseEndNanos);
+        delayed.forEach(replay -> keep(replay.playAtB()));
+        if (simplest != null) {
+            throw shrink(simplest).toError();
+        }
+    }
+
+    private StateMachine newMachine() {
+        StateMachine machine = machines.get();
+        if (machine == null || machine == lastMachine) {
+            throw new IllegalArgumentException("The check has got " + (machine == null ? "null" : "a used machine")
+                    + ", but needs a new machine each time. Pass a constructor, such as Tickets::new.");
+        }
+        lastMachine = machine;
+        return machine;
+    }
+
+    private CheckReplay replay(int seed, List<CheckStep> steps) {
+        return new CheckReplay(this::newMachine, seed, steps);
+    }
+
+    /** Runs the script, and returns its calls. */
+    private List<CheckStep> record(int seed, Random random) {
+        Throwable thrown = null;
+        Recorder recorder;
+        try (CheckMachine machine = new CheckMachine(this::newMachine)) {
+            recorder = new Recorder(machine);
+            try {
+                script.run(random, recorder);
+            } catch (Exception | AssertionError e) {
+                thrown = e;
+            }
+        }
+        CheckReplay replay = replay(seed, recorder.calls);
+        CheckFailure failure = replay.playAtB();
+        if (failure == null && thrown != null) { // otherwise the machine's mistake explains why the script has failed
+            throw replay.failureOfScript(thrown).toError();
+        }
+        keep(failure);
+        return recorder.calls;
+    }
+
+    private void tryFaults(int seed, List<CheckStep> calls, Random random) {
+        for (CheckRule rule : EnumSet.range(CheckRule.QUERY, CheckRule.RESTART_AND_COPY)) {
+            for (int i = 0; i < PLACES_PER_FAULT && isWorthTrying(rule); i++) {
+                List<CheckStep> steps = CheckFaults.insert(rule, calls, random);
+                if (!steps.isEmpty()) {
+                    keep(replay(seed, steps).playAtB());
+                }
+            }
+        }
+    }
+
+    private boolean isWorthTrying(CheckRule rule) {
+        return simplest == null || rule.isBefore(simplest.rule());
+    }
+
+    private void keep(CheckFailure failure) {
+        if (failure != null && failure.isSimplerThan(simplest)) {
+            simplest = failure;
+        }
+    }
+
+    /** Leaves out ever smaller runs of steps while the failure stays (delta debugging). */
+    private CheckFailure shrink(CheckFailure first) {
+        CheckFailure shortest = first;
+        int attempts = 0;
+        int sizeBefore;
+        do {
+            sizeBefore = shortest.steps().size();
+            for (int length = (sizeBefore + 1) / 2; length > 0; length /= 2) {
+                for (int end = shortest.steps().size(); end > 0 && attempts < SHRINK_ATTEMPTS_MAX; attempts++) {
+                    int start = Math.max(0, end - length);
+                    shortest = without(shortest, start, end);
+                    end = Math.min(start, shortest.steps().size());
+                }
+            }
+        } while (shortest.steps().size() < sizeBefore);
+        return shortest;
+    }
+
+    /** Returns the same kind of failure without the steps in this range, if it still happens. */
+    private CheckFailure without(CheckFailure failure, int start, int end) {
+        List<CheckStep> fewer = new ArrayList<>(failure.steps());
+        fewer.subList(start, end).removeIf(step -> !isNeeded(step, failure.steps()));
+        if (fewer.size() == failure.steps().size()) {
+            return failure;
+        }
+        CheckReplay replay = replay(failure.seed(), fewer);
+        if (failure.rule() == CheckRule.DETERMINISM) {
+            waitUntil(System.nanoTime() + SHRINK_PAUSE_NANOS);
+        }
+        CheckFailure still = replay.playAtB();
+        boolean isSame = still != null && still.rule() == failure.rule() && causeOf(still) == causeOf(failure);
+        return isSame ? still : failure;
+    }
+
+    /** Without these steps, the list would show something that Raft never does. */
+    private static boolean isNeeded(CheckStep step, List<CheckStep> steps) {
+        return step.kind() == Kind.INSTALL || steps.stream().anyMatch(other -> other.isCopyOf(step));
+    }
+
+    private static Class<?> causeOf(CheckFailure failure) {
+        return failure.cause() == null ? null : failure.cause().getClass();
+    }
+
+    private static void waitUntil(long endNanos) {
+        while (System.nanoTime() - endNanos < 0) {
+            LockSupport.parkNanos(endNanos - System.nanoTime());
+        }
+    }
+
+    /** Passes the calls of the script to one machine, and remembers them. */
+    private static final class Recorder implements StateMachineCheck.Group {
+        private final List<CheckStep> calls = new ArrayList<>();
+        private final CheckMachine machine;
+        private long lastIndex;
+
+        Recorder(CheckMachine machine) {
+            this.machine = machine;
+        }
+
+        @Override
+        public byte[] submit(byte[] command) {
+            lastIndex += 2;
+            return call(new CheckStep(Kind.APPLY, lastIndex, command.clone(), false, false));
+        }
+
+        @Override
+        public byte[] submitUntilKnown(byte[] command) {
+            lastIndex += 2;
+            return call(new CheckStep(Kind.APPLY, lastIndex, command.clone(), true, false));
+        }
+
+        @Override
+        public byte[] read(byte[] question) {
+            return call(new CheckStep(Kind.QUERY, 0, question.clone(), false, false));
+        }
+
+        private byte[] call(CheckStep step) {
+            calls.add(step);
+            byte[] result = machine.call(step);
+            return result == null ? null : result.clone();
+        }
+    }
+}
