@@ -40,8 +40,9 @@ public final class StoreMemory {
         return transactions.prepared().bytes() + transactions.queue().bytes();
     }
 
+    /** The limit for {@link #preparedBytes}. */
     public long preparedLimitBytes() {
-        return transactions.prepared().limitBytes();
+        return transactions.prepared().totalLimitBytes();
     }
 
     /** The part of {@link #heapBytes} that belongs to old versions of items, which only captures still read. */

@@ -277,6 +277,18 @@ class LockQueueTest {
     }
 
     @Test
+    void theReportedLimitCoversPreparedAndWaitingTransactions() {
+        here.itemMaxBytes(1 << 20);
+        String large = "x".repeat(100_000);
+        for (int number = 20; number < 22; number++) {
+            assertThat(here.queue(number, set("k", large))).startsWith("WAITING");
+            assertThat(here.queue(number + 10, set("other" + number, large))).isEqualTo("YES");
+        }
+        StoreMemory memory = here.store.memory();
+        assertThat(memory.preparedBytes()).isGreaterThan(400_000).isLessThanOrEqualTo(memory.preparedLimitBytes());
+    }
+
+    @Test
     void aLargeWaiterLeavesRoomForTransactionsOfOtherKeys() {
         here.itemMaxBytes(1 << 20);
         assertThat(here.queue(20, set("k", "x".repeat(500_000)))).startsWith("WAITING");

@@ -7,9 +7,10 @@ import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.item.Items;
 
 /**
- * Limits how much memory the prepared transactions of a partition take: the parts of transactions, and the old versions
- * of items that runs save. All replicas must decide alike, so the limit depends only on the entries of the log. For
- * this reason, it is a rule of the state machine, and not one of the budgets of a node.
+ * Decides how much memory the transactions of a partition may take. The prepared transactions have one limit, for their
+ * parts and the old versions of items that runs save. The waiters in the {@link LockQueue} have a second limit. All
+ * replicas must decide alike, so the limits depend only on the entries of the log. For this reason, they are rules of the
+ * state machine, and not budgets of a node.
  */
 public final class PreparedLimit {
     /** The limit with the {@linkplain CommandBatch#RULES rules} 0. */
@@ -46,7 +47,16 @@ public final class PreparedLimit {
         return bytes;
     }
 
-    public long limitBytes() {
+    /** Returns the limit of prepared and waiting transactions together. One transaction of each kind may exceed it. */
+    public long totalLimitBytes() {
+        return limitBytes() + queueLimitBytes();
+    }
+
+    long queueLimitBytes() {
+        return limitBytes();
+    }
+
+    long limitBytes() {
         long leastBytes = Marks.size("bytes of prepared transactions", 2 << 10, LEAST_BYTES);
         return rules == 0 ? FIXED_BYTES : Math.max(leastBytes, items.usedBytes() / SHARE);
     }

@@ -442,7 +442,7 @@ public final class Transactions {
         Marks.reached("a transaction waits for a lock");
         waiter.state = State.WAITING;
         add(waiter);
-        while (queue.isOverfull(prepared.limitBytes())) {
+        while (queue.isOverfull(prepared.queueLimitBytes())) {
             Marks.reached("the queue for locks is full");
             if (queue.youngest() == waiter) {
                 release(waiter);
