@@ -584,7 +584,8 @@ final class Handshake {
         return refuse(
                 Problem.CLUSTER,
                 reason + ", although both have the same name. Correct the addresses in the configuration. Or stop the"
-                        + " node that has the wrong data directory, and give it the right one or an empty one",
+                        + " node that has the wrong data directory, move that directory away, and start the node with the right"
+                        + " directory or an empty directory",
                 formerMember);
     }
 

@@ -2,6 +2,7 @@ package io.ringleader.node.peer;
 
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.RecoveryOrder;
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.LoopRef;
@@ -152,6 +153,11 @@ public final class RecoverySteps {
         PartitionGroup group = replicas.group(step.partition());
         require(step.id().equals(entry.recovery().inForce()), "a replica continues alone only behind the fence");
         require(group.raft.lastIndex() == step.lastIndex(), "a partition continues from the state that was shown");
+        // The ring follows the partition that stores it. Suppose a reverted node has applied a ring alone, and only another
+        // partition continues from this node: that ring must not replace the ring of the real cluster.
+        if (step.partition() == ClusterRecord.PARTITION) {
+            entry.trustRing();
+        }
         replicas.continueAlone(group, step.id().term(), step.casAbove(), () -> guard.trustAgain(group, replicas, done));
     }
 

@@ -48,6 +48,8 @@ import org.slf4j.LoggerFactory;
  * <p>A node that has missed a recovery or a repartition is treated in the same way. After a repartition, no leader has the
  * old partitions, so the node stays silent until an operator gives it an empty directory.
  *
+ * <p>Reverted and cloned machines are outside the fault model (docs/guarantees.md), so this class notices only some of them.
+ *
  * <p>Only the raft loop uses this class.
  */
 public final class RevertGuard {
@@ -107,8 +109,8 @@ public final class RevertGuard {
                 "THE DATA OF THIS NODE HAS GONE BACK IN TIME. Node {} has seen its log at segment {},"
                         + " offset {}, and the log has never been there. The machine was reverted to a snapshot, the"
                         + " data directory is a copy, or the disk has lost confirmed writes. The replicas of this node"
-                        + " neither vote nor answer clients until the other nodes have filled them again. If this has"
-                        + " happened to a majority, run \"ringleader recover --config FILE\".",
+                        + " neither vote nor answer clients until the other nodes have filled them again. Delete no"
+                        + " data directory, and see \"Reverted nodes\" in docs/rare-procedures.md.",
                 node,
                 logEnd.segment(),
                 logEnd.offset());
@@ -151,7 +153,7 @@ public final class RevertGuard {
             log.error(
                     "THE CLUSTER WAS REPARTITIONED WITHOUT THIS NODE, says node {}. This node was absent, or its machine"
                             + " was reverted to a snapshot. Its replicas are probably outdated, and neither vote nor answer clients."
-                            + " See \"A node has missed a repartition\" in docs/rare-procedures.md.",
+                            + " See \"Reverted nodes\" in docs/rare-procedures.md.",
                     node);
         }
         // The list decides, because a replica is still silent while its removal from the list goes to disk.
@@ -249,7 +251,7 @@ public final class RevertGuard {
             log.warn(
                     "The reverted replicas wait for nodes {}, which may have newer data. Start these nodes. A removed"
                             + " node needs a file that still names it. Run \"ringleader recover\" only if they are gone"
-                            + " for good.",
+                            + " for good. See \"Reverted nodes\" in docs/rare-procedures.md.",
                     awaited);
         }
         lastAwaited = awaited;

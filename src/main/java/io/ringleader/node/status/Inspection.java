@@ -40,7 +40,7 @@ public final class Inspection {
             List<ReplicaFacts> replicas,
             NodeFacts.Moves moves,
             Durations.Histogram quorum,
-
+            int closedPartitions,
             long damagedSnapshots,
             boolean areWritesRefused) {}
 
@@ -68,8 +68,17 @@ public final class Inspection {
                 replicas,
                 moves(stores),
                 parts.raft().quorum().copy(),
+                closedPartitions(stores),
                 parts.raft().damagedSnapshots(),
                 parts.raft().areWritesRefused());
+    }
+
+    /** Leaves out reverted replicas. Suppose a repartition has finished without this node: its replicas stay closed forever. */
+    private int closedPartitions(StoreHost.StoreFacts stores) {
+        return (int) parts.raft().groups().stream()
+                .filter(group -> !group.isReverted())
+                .filter(group -> stores.state(group.partition).closure().isPresent())
+                .count();
     }
 
     private NodeFacts.Moves moves(StoreHost.StoreFacts stores) {
@@ -161,9 +170,6 @@ public final class Inspection {
                 facts.moves(),
                 facts.replicas(),
                 parts.proxies().getAsInt(),
-                (int) facts.replicas().stream()
-                        .filter(replica ->
-                                stores.state(replica.partition()).closure().isPresent())
-                        .count());
+                facts.closedPartitions());
     }
 }

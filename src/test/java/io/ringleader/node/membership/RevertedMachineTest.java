@@ -2,13 +2,18 @@ package io.ringleader.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.cli.recover.Recovery;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.raft.Raft;
+import io.ringleader.storage.ClusterFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -525,6 +530,52 @@ class RevertedMachineTest {
         assertThat(cluster.nodes())
                 .allSatisfy(node -> assertThat(cluster.node(node).ring()).contains(real));
         requireAllIsWell();
+    }
+
+    /** Node 1 is cut off as soon as it has noticed its loss, so it has not learned the real ring. */
+    @Test
+    void aRecoveryOfOtherPartitionsThanTheRingsDoesNotSpreadARingThatItHasAppliedAlone() throws InterruptedException {
+        startSingleNode(11, 4);
+        snapshot = cluster.disk(1).copy(1);
+        cluster.apply(1, 1, 2, 3);
+        cluster.awaitPlacement();
+        assertThat(cluster.ledBy(1)).isNotEmpty().doesNotContain(ClusterRecord.PARTITION);
+        cluster.runMillis(12_000);
+        RingRecord real = cluster.ring();
+        cluster.endRaftChecks();
+        cluster.kill(1);
+        cluster.isolate(1);
+        cluster.replaceDisk(1, snapshot);
+        cluster.start(1);
+        cluster.runMillis(1_000);
+        for (int version = 2; version <= 3; version++) {
+            RingRecord fork = real.withVersion(version).withNodes(1, List.of(cluster.member(1)));
+            assertThat(cluster.order(1, fork)).isEqualTo("STORED");
+        }
+        cluster.heal();
+        cluster.runUntil(() -> hasStoredItsLoss(1), 10_000, "node 1 notices its loss");
+        cluster.isolate(1);
+        cluster.runMillis(4_000);
+        assertThat(cluster.node(1).ring().orElseThrow().version()).isEqualTo(3);
+
+        Recovery recovery = new Recovery(cluster.file(real), new Terminal(cluster, 60_000));
+        recovery.carryOut(recovery.plan());
+        cluster.heal();
+        cluster.runMillis(5_000);
+
+        assertThat(cluster.nodes())
+                .allSatisfy(node -> assertThat(cluster.node(node).ring()).contains(real));
+    }
+
+    private boolean hasStoredItsLoss(int node) {
+        try {
+            return !ClusterFile.read(cluster.disk(node).copy(0))
+                    .orElseThrow()
+                    .reverted()
+                    .isEmpty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.ringleader.node.repartition;
 
 import static io.ringleader.node.repartition.StockedCluster.CLOSE;
+import static io.ringleader.node.repartition.StockedCluster.CUT;
 import static io.ringleader.node.repartition.StockedCluster.SWITCH;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeReport;
@@ -16,8 +18,11 @@ import io.ringleader.lab.sim.SecondProcess;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.store.command.Closure;
+import java.io.IOException;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -146,6 +151,58 @@ class MissedRepartitionTest {
         cluster.runMillis(4_000);
         cluster.requireService(cluster.client(2));
         assertThat(cluster.stats(2, "stats recovery")).containsKey("former_member_1");
+    }
+
+    @Test
+    void anEmptyNodeJoinsAfterTheOldPartitionsWereRecovered() throws InterruptedException {
+        ClusterConfig oldFile = cluster.config();
+        revertTwoNodes();
+        cluster.crash(1);
+        recover(oldFile);
+        cluster.wipe(1);
+        cluster.configure(1, oldFile);
+        cluster.start(1);
+
+        StockedCluster.requireAllReplicas(cluster, oldFile.ringRecord());
+    }
+
+    @Test
+    void aNodeThatWakesAfterItWasLeftOutReportsNoClosedPartitions() throws InterruptedException {
+        cluster.repartitionUntil(CUT);
+        cluster.pause(3, 600_000);
+        cluster.runMillis(3_000);
+        cluster.repartition(3);
+        cluster.wake(3);
+        cluster.runMillis(4_000);
+
+        assertThat(isReverted(3)).isTrue();
+        assertThat(cluster.facts(3).closedPartitions()).isZero();
+    }
+
+    @Test
+    void aNodeThatHasMissedTheRepartitionRefusesTheNewFileAndNamesTheProcedure() throws InterruptedException {
+        cluster.kill(3);
+        cluster.runMillis(3_000);
+        cluster.repartition(3);
+
+        assertThatThrownBy(() -> startWithNewFile(3))
+                .hasMessageContainingAll("finished a repartition without this node", "Reverted nodes");
+    }
+
+    @Test
+    void aNodeThatCanStillSwitchIsNotToldToGiveUpItsDirectory() throws InterruptedException {
+        cluster.repartitionUntil(SWITCH);
+        cluster.kill(3);
+        cluster.runMillis(3_000);
+        cluster.repartition(3);
+
+        assertThatThrownBy(() -> startWithNewFile(3))
+                .hasMessageContaining("Put the former number back")
+                .hasMessageNotContaining("Reverted nodes");
+    }
+
+    private void startWithNewFile(int node) throws IOException {
+        new ClusterEntry(cluster.file(cluster.ring()), node, cluster.disk(node).copy(1), new Random(1));
     }
 
     @Test

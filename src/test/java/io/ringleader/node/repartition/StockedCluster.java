@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.cli.client.Members;
 import io.ringleader.cli.repartition.Repartition;
+import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
+import io.ringleader.node.status.ReplicaFacts;
 import io.ringleader.store.command.Closure;
 import java.util.HashMap;
 import java.util.Map;
@@ -114,6 +116,21 @@ public final class StockedCluster extends OneThreadCluster {
         assertThat(ring().partitions()).isEqualTo(partitions);
         nodes().forEach(node -> requireService(client(node)));
         awaitEqualReplicas();
+    }
+
+    /**
+     * Requires that each node soon has all replicas that the ring gives it, as voters. Unlike {@link #awaitPlacement}, this also
+     * works for a cluster that has returned to the partitions from before a repartition.
+     */
+    static void requireAllReplicas(OneThreadCluster cluster, RingRecord ring) {
+        cluster.runMillis(10_000);
+        for (int node : ring.nodeIds()) {
+            assertThat(cluster.facts(node).replicas())
+                    .as("the replicas of node %d", node)
+                    .allMatch(replica -> replica.standing().equals("voter") && replica.caughtUp())
+                    .extracting(ReplicaFacts::partition)
+                    .containsExactlyInAnyOrderElementsOf(ring.ring().partitionsOf(node));
+        }
     }
 
     /** Starts the node with an empty directory, and with a file that has the ring in force. */
