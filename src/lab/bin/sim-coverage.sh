@@ -19,7 +19,7 @@ java @src/lab/simulator.options \
     "-javaagent:$agent=destfile=$out/jacoco.exec,append=false,includes=io.ringleader.*,excludes=*.lab.*" \
     -jar target/ringleader.jar simulate --minutes "$minutes" "$@" > $out/runs.txt || status=$?
 grep -E '^[0-9]+ s: ' $out/runs.txt | tail -n 1
-grep '^failed: ' $out/runs.txt || true
+grep -E '^(failed|slow): ' $out/runs.txt || true
 
 classes=target/classes/io/ringleader
 java -jar $cli report $out/jacoco.exec --quiet --sourcefiles src/main/java --html $out/html --csv $out/jacoco.csv \

@@ -100,11 +100,6 @@ public final class NodeProbe {
         return store().cache.durableBytes(partition);
     }
 
-    /** Returns whether this node has a replica of the partition, or has received its size from a leader. */
-    public boolean knowsSize(int partition) {
-        return parts.raft().shares().knowsSize(partition);
-    }
-
     /** Describes commands without a result, and transactions without an outcome. */
     public String unfinished() {
         List<Integer> led = IntStream.range(0, parts.config().partitions())

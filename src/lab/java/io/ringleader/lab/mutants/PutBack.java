@@ -144,7 +144,7 @@ final class PutBack implements Callable<Integer> {
         try {
             return FaultSwitch.with(faults, () -> Simulation.run(seed))
                     .failure()
-                    .map(Throwable::getMessage);
+                    .map(failure -> failure.kind() + ", " + failure.getMessage());
         } catch (RuntimeException | Error escaped) { // a fault may even use up the real heap
             return Optional.of(escaped.toString());
         }

@@ -65,7 +65,6 @@ final class Machine {
     Generation generation;
 
     int starts;
-    long startedMillis;
     /** How many changes of files came from recording the starts. Even a node that then refuses to start makes these changes. */
     long identityChanges;
     /** How many times the machine was replaced by another machine. */
@@ -126,7 +125,6 @@ final class Machine {
             IntFunction<StepObserver> observers)
             throws IOException {
         starts++;
-        startedMillis = world.wallMillis();
         process = world.process(host, clock::trueNanosOf);
         process.refusesClients = hasSoleVoterLog();
         process.setLookUpMillis(options.lookUpMillis);

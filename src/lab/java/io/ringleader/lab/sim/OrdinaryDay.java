@@ -30,7 +30,7 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
     /** A fail-over with a split vote, and the end of the transactions of the failed node. */
     private static final long FAILOVER_MAX_MILLIS = 4_000;
 
-    /** The promise of docs/guarantees.md for a process that is killed or restarted. */
+    /** By docs/guarantees.md, a client rarely waits longer for a process that is killed or restarted. */
     private static final long PROXY_FAILOVER_MAX_MILLIS = 500;
 
     private static final List<Fault> KILLS = Stream.of("process killed", "restart", "stop in good order")
@@ -232,10 +232,16 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
                 .findFirst()
                 .orElseThrow();
         TextClient client = cluster().clientHost().unjudgedClient(node);
-        client.sendWithin(EVICTION_MAX_MILLIS, TextClient.set(key, 0, "7".repeat(1_000_000)), answer -> {
+        long sentMillis = cluster().nowMillis();
+        long timeoutMillis = Math.max(EVICTION_MAX_MILLIS, cluster().options().commandTimeoutMillis);
+        client.sendWithin(timeoutMillis, TextClient.set(key, 0, "7".repeat(1_000_000)), answer -> {
             client.close();
+            long waitedMillis = cluster().nowMillis() - sentMillis;
+            String what = "partition " + partition + " answers " + answer + " after " + waitedMillis + " ms";
             if (!answer.equals("STORED") && (mustFit || !answer.contains("out of memory"))) {
-                throw cluster().failure("A write waits for room: partition " + partition + " answers " + answer);
+                throw cluster().failure(FailureKind.ofAnswer(answer), "A write gets no room: " + what);
+            } else if (waitedMillis > EVICTION_MAX_MILLIS) {
+                cluster().reportTiming("A write waits for room", what);
             }
         });
     }

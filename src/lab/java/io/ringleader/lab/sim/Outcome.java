@@ -5,8 +5,10 @@ import io.ringleader.lab.linearizability.HistoryEdn;
 import io.ringleader.lab.linearizability.Verdict;
 import io.ringleader.lab.trace.TraceEvent;
 import io.ringleader.ring.Ring;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The result of one run.
@@ -22,7 +24,7 @@ import java.util.Optional;
  * @param history the commands and answers of the clients; empty if they were not recorded
  * @param verdict the judgement of the history; empty if it was not judged
  * @param ring finds the partition of a key
- * @param failure the first failure and the events before it; empty if the run passed
+ * @param failures the first failure of each check of timing, and then the failure that has ended the run; empty if the run passed
  */
 public record Outcome(
         long seed,
@@ -35,20 +37,11 @@ public record Outcome(
         History history,
         Optional<Verdict> verdict,
         Ring ring,
-        Optional<SimulationFailure> failure) {
+        List<SimulationFailure> failures) {
 
-    /**
-     * Returns the check that has failed, without the details of this run; empty if the run passed. Failures of the same
-     * kind probably have the same cause.
-     */
-    public String kind() {
-        String first = "";
-        for (Throwable each = failure.orElse(null); each != null; each = each.getCause()) {
-            first = each instanceof SimulationFailure
-                    ? each.getMessage()
-                    : each.getClass().getSimpleName();
-        }
-        return first.split(": |\\. |\n", 2)[0].replaceAll("\\d+", "N");
+    /** Returns the most severe failure, which may be a failure of timing. */
+    public Optional<SimulationFailure> failure() {
+        return failures.stream().min(Comparator.comparing(SimulationFailure::kind));
     }
 
     /** Returns the history as a file for Jepsen's checkers. */
@@ -65,15 +58,22 @@ public record Outcome(
     }
 
     public boolean passed() {
-        return failure.isEmpty();
+        return failures.isEmpty();
     }
 
-    /** Returns one line if the run passed, otherwise everything that is known about the failure. */
+    /** Returns one line if the run passed. Otherwise, returns all that is known about the most severe failure, and names the others. */
     @Override
     public String toString() {
-        String line = "seed " + seed + ": " + (passed() ? "passed" : "FAILED") + ", " + events + " events, "
-                + simulatedMillis + " ms, " + acknowledged + " commands acknowledged, hash "
-                + Long.toHexString(eventHash);
-        return passed() ? line : line + "\n" + plan + "\n" + failure.get().getMessage();
+        String figures = events + " events, " + simulatedMillis + " ms, " + acknowledged
+                + " commands acknowledged, hash " + Long.toHexString(eventHash);
+        if (passed()) {
+            return "seed " + seed + ": passed, " + figures;
+        }
+        SimulationFailure worst = failure().orElseThrow();
+        return "seed " + seed + ": FAILED, " + worst.kind() + ", " + figures + "\n" + plan + "\n" + worst.getMessage()
+                + failures.stream()
+                        .filter(each -> !each.equals(worst))
+                        .map(each -> "\nAlso " + each.kind() + ", " + each.summary())
+                        .collect(Collectors.joining());
     }
 }

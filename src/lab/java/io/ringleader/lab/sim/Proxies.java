@@ -135,7 +135,7 @@ public final class Proxies {
         while (started().size() < Math.min(plan.count(), plan.ids())
                 || !started().stream().allMatch(this::isLinked)) {
             if (cluster.nowMillis() > endMillis) {
-                throw cluster.failure("Proxies do not get ready: " + latest.values());
+                throw cluster.failure(FailureKind.LIVENESS, "Proxies do not get ready: " + latest.values());
             }
             cluster.runMillis(LOOK_MILLIS);
         }
@@ -243,6 +243,7 @@ public final class Proxies {
         }
         if (facts.trouble().isEmpty()) {
             starting.remove(process);
+            process.readyMillis = cluster.nowMillis();
         }
     }
 

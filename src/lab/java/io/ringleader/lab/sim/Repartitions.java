@@ -7,6 +7,7 @@ import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.repartition.Repartition;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
+import io.ringleader.lab.sim.check.Progress;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Faults;
 import io.ringleader.lab.sim.fault.Scene;
@@ -45,13 +46,18 @@ final class Repartitions {
     private final Faults faults;
     private final Random random;
     private final Coverage coverage;
+    private final long syncMillis;
     private final Runnable endOverload;
     private final Set<Integer> without = new TreeSet<>();
     private Closure target;
     private String lastError = "";
 
-    /** @param endOverload stops the clients if the nodes are too slow for them */
-    Repartitions(Scene scene, Faults faults, Random random, Coverage coverage, Runnable endOverload) {
+    /**
+     * @param syncMillis how long each healthy disk needs for a sync
+     * @param endOverload stops the clients if the nodes are too slow for them, because a replica then need not catch up
+     */
+    Repartitions(Scene scene, Faults faults, Random random, Coverage coverage, long syncMillis, Runnable endOverload) {
+        this.syncMillis = syncMillis;
         this.endOverload = endOverload;
         this.scene = scene;
         this.faults = faults;
@@ -158,13 +164,13 @@ final class Repartitions {
     private void finish() {
         for (int tries = 1; !command(new Terminal(cluster, PATIENCE_MILLIS), line -> {}); tries++) {
             if (tries == CALM_COMMANDS) {
-                throw cluster.failure("Repeating a repartition does not finish it: " + lastError);
+                throw cluster.failure(FailureKind.LIVENESS, "Repeating a repartition does not finish it: " + lastError);
             }
             followAdvice();
             if (tries >= CALM_COMMANDS / 2 && lastError.contains("catching up")) {
                 endOverload.run();
             }
-            cluster.runMillis(1_000L * tries + cluster.options().slowWorkMillis());
+            cluster.runMillis(1_000L * tries + Progress.slowWorkMillis(cluster.options(), syncMillis));
         }
         without.clear();
     }

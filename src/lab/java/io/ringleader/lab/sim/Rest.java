@@ -81,7 +81,9 @@ record Rest(SimCluster cluster) {
         long deadlineMillis = cluster.nowMillis() + millis + cluster.options().slowWorkMillis();
         for (String text = wrong.get(); !text.isEmpty(); text = wrong.get()) {
             if (cluster.nowMillis() >= deadlineMillis) {
-                throw cluster.failure(check + text);
+                // Replicas.difference names a digest only if the applied indexes are equal.
+                throw cluster.failure(
+                        text.contains(":digest is ") ? FailureKind.SAFETY : FailureKind.LIVENESS, check + text);
             }
             cluster.runMillis(LOOK_MILLIS);
         }

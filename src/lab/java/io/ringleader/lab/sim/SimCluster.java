@@ -20,6 +20,8 @@ import io.ringleader.storage.disk.NoDescriptorException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +66,9 @@ public class SimCluster implements Target {
     private final Tracing tracing;
     private boolean checksRaft = true;
     IntConsumer whenEndedByDisk = node -> {};
+
+    /** By check. Null in a directed test, which ends at a failure of timing. */
+    private Map<String, SimulationFailure> timingFailures;
 
     /** Creates the cluster without starting any node: see {@link #start()}. */
     public SimCluster(long seed, ClusterOptions options, NodeObserver... observers) {
@@ -256,8 +261,36 @@ public class SimCluster implements Target {
     /** Creates an exception that fails the run, with its seed and the recent events. */
     public SimulationFailure failure(String what, Throwable cause) {
         String why = cause == null ? "" : ": " + cause.getMessage();
-        tracing.failed(what + why);
-        return new SimulationFailure(what + why + ". " + this + new Replicas(this), cause);
+        tracing.ended(what + why);
+        return new SimulationFailure(withEvents(what + why), cause);
+    }
+
+    /** Like {@link #failure(String)}, which creates a failure of safety. Use {@link #reportTiming} for a failure of timing. */
+    public SimulationFailure failure(FailureKind kind, String what) {
+        tracing.ended(what);
+        return new SimulationFailure(kind, withEvents(what), null);
+    }
+
+    /** Reports a failure of {@link FailureKind#TIMING}. Throws it, unless the run {@linkplain #collectTimingFailures collects} such failures. */
+    public void reportTiming(String check, String details) {
+        String what = check + ": " + details;
+        if (timingFailures == null) {
+            throw failure(FailureKind.TIMING, what);
+        }
+        timingFailures.computeIfAbsent(check, first -> {
+            tracing.failed(what);
+            return new SimulationFailure(FailureKind.TIMING, withEvents(what), null);
+        });
+    }
+
+    /** From now on, the run goes on after a failure of timing. Returns a live view, with the first failure of each check. */
+    Collection<SimulationFailure> collectTimingFailures() {
+        timingFailures = new LinkedHashMap<>();
+        return timingFailures.values();
+    }
+
+    private String withEvents(String what) {
+        return what + ". " + this + new Replicas(this);
     }
 
     /**
@@ -513,11 +546,6 @@ public class SimCluster implements Target {
         return machines.get(id).starts;
     }
 
-    /** Returns when the machine started its last process. */
-    public long startedMillis(int id) {
-        return machines.get(id).startedMillis;
-    }
-
     /** Returns whether the node is up and not paused. */
     public boolean isAwake(int id) {
         return isUp(id) && !machines.get(id).process.isStandingStill();
@@ -767,7 +795,7 @@ public class SimCluster implements Target {
 
     public void runUntil(BooleanSupplier condition, long maxMillis, String what) {
         if (!world.runUntil(condition, maxMillis)) {
-            throw failure("It did not come true within " + maxMillis + " ms that " + what);
+            throw failure(FailureKind.LIVENESS, "It did not come true within " + maxMillis + " ms that " + what);
         }
     }
 

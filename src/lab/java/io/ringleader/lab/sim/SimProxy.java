@@ -35,6 +35,9 @@ public final class SimProxy {
     final List<HostPort> servers;
     final MachineClock clock;
 
+    /** When {@link Proxies} first saw that this process was ready. */
+    long readyMillis = Long.MAX_VALUE;
+
     private final SimCluster cluster;
     private boolean isStopping;
     private Optional<String> exitReason = Optional.empty();
@@ -122,6 +125,11 @@ public final class SimProxy {
         clock.sleep();
         cluster.world().after(millis, clock::wake);
         process.standStill(millis * Clock.NANOS_PER_MILLI);
+    }
+
+    /** Returns whether this process had not yet become ready at this time. */
+    public boolean wasStartingAt(long millis) {
+        return millis <= readyMillis;
     }
 
     public boolean isAwake() {

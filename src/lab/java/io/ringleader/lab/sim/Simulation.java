@@ -33,9 +33,11 @@ import io.ringleader.lab.sim.workload.Workload;
 import io.ringleader.lab.trace.TraceRecorder;
 import io.ringleader.mark.Marks;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,7 +82,6 @@ public final class Simulation {
     private static final String REVERT_NOTICED = Coverage.MARK + "a node notices that it was reverted";
 
     private static final String EVICTS = Coverage.MARK + "a leader evicts items";
-    private static final String WAITS = Coverage.MARK + "a write waits for evictions";
     private static final String SILENT = Coverage.MARK + "a node counts on no evictions of a silent partition";
 
     private final Plan plan;
@@ -133,8 +134,6 @@ public final class Simulation {
             }
             if (what.equals(EVICTS)) {
                 answers.onEviction();
-            } else if (what.equals(WAITS)) {
-                answers.onWaitingWrite();
             } else if (what.equals(SILENT)) {
                 answers.onSilentPartition();
             } else if (what.equals(Proxies.FENCING)) {
@@ -144,7 +143,7 @@ public final class Simulation {
         }
     }
 
-    /** Runs the seed to its end or to the first failure. Runs share no state, so many can run at the same time. */
+    /** Runs the seed to its end, or to the first failure of safety or liveness. Runs share no state, so many can run at the same time. */
     public static Outcome run(long seed) {
         return run(seed, TraceRecorder.OFF);
     }
@@ -161,6 +160,13 @@ public final class Simulation {
         return new Simulation(seed, ears, TraceRecorder.OFF).outcome(seed);
     }
 
+    /** @param meddler gets the cluster before it starts. Tests use this to plant a failure */
+    static Outcome runWith(long seed, Consumer<SimCluster> meddler) {
+        Simulation simulation = new Simulation(seed, Ears.GOOD, TraceRecorder.OFF);
+        meddler.accept(simulation.cluster);
+        return simulation.outcome(seed);
+    }
+
     /** Returns the situations that must occur in a suite of runs. */
     public static List<String> expectedCoverage() {
         return Stream.of(
@@ -173,6 +179,7 @@ public final class Simulation {
     }
 
     private Outcome outcome(long seed) {
+        Collection<SimulationFailure> ofTiming = cluster.collectTimingFailures();
         Optional<SimulationFailure> failure = Optional.empty();
         try {
             Marks.simulate(sizes, () -> {
@@ -208,7 +215,7 @@ public final class Simulation {
                 history.history(),
                 history.verdict(),
                 cluster.config().buildRing(),
-                failure);
+                Stream.concat(ofTiming.stream(), failure.stream()).toList());
     }
 
     private void begin() {
@@ -347,7 +354,7 @@ public final class Simulation {
         Runnable endOverload = plan.load.keepsUp() ? () -> {} : () -> clients.forEach(Clients::stop);
         for (int factor : plan.repartitions) {
             cluster.runMillis(random.nextLong(plan.faultMillis / 2));
-            new Repartitions(scene, plan.faults, random, coverage, endOverload).run(factor);
+            new Repartitions(scene, plan.faults, random, coverage, plan.syncMillis, endOverload).run(factor);
         }
         long endMillis = cluster.nowMillis() + plan.faultMillis;
         clients.forEach(each -> each.runCommands(plan.faultMillis));
@@ -464,7 +471,9 @@ public final class Simulation {
         }
         for (int tries = 0; cluster.awaitLeaders().leaderOf(partition) != heir; tries++) {
             if (tries == TRANSFERS_MAX) {
-                throw cluster.failure("A transfer fails: node " + heir + " does not get partition " + partition);
+                throw cluster.failure(
+                        FailureKind.LIVENESS,
+                        "A transfer fails: node " + heir + " does not get partition " + partition);
             }
             cluster.probe(cluster.leaderOf(partition)).transferLeadership(partition, heir);
             cluster.world().runUntil(() -> cluster.leaderOf(partition) == heir, TRANSFER_MILLIS);

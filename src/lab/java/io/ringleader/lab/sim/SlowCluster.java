@@ -53,8 +53,9 @@ record SlowCluster(Fault slowness, boolean losesLeaders) {
         for (int partition : partitionsOf(cluster)) {
             long terms = termOf(cluster, partition) - termsBefore.get(partition);
             if (terms > NEW_TERMS_MAX) {
-                throw cluster.failure("A slow cluster loses its leaders: partition " + partition + " has needed "
-                        + terms + " new terms in a minute");
+                cluster.reportTiming(
+                        "A slow cluster loses its leaders",
+                        "partition " + partition + " has needed " + terms + " new terms in a minute");
             }
         }
     }

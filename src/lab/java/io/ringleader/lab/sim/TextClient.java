@@ -203,8 +203,11 @@ public final class TextClient implements ConnectionHandler {
         String[] answer = new String[1];
         send(command, text -> answer[0] = text);
         if (!world.runUntil(() -> answer[0] != null, patienceMillis)) {
-            throw new AssertionError("No answer within " + patienceMillis + " ms to: "
-                    + command.substring(0, Math.min(100, command.length())) + "\n" + traceOnFailure.get());
+            throw new SimulationFailure(
+                    FailureKind.LIVENESS,
+                    "No answer within " + patienceMillis + " ms to: "
+                            + command.substring(0, Math.min(100, command.length())) + "\n" + traceOnFailure.get(),
+                    null);
         }
         if (world.wallMillis() < repeatsUntilMillis && answer[0].contains("SERVER_ERROR not read")) {
             world.runUntil(() -> false, REPEAT_MILLIS);

@@ -139,9 +139,14 @@ final class Tracing {
 
     /** Records the first failure, and ignores later ones. */
     void failed(String what) {
+        record(new TraceEvent.Failed(nowNanos(), what));
+    }
+
+    /** Records the failure that ends the run. Loops wrap this failure in further failures, which are not recorded. */
+    void ended(String what) {
         if (!failed) {
             failed = true;
-            record(new TraceEvent.Failed(nowNanos(), what));
+            failed(what);
         }
     }
 

@@ -1,15 +1,15 @@
 package io.ringleader.lab.simulate;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.Outcome;
 import io.ringleader.lab.sim.Simulation;
+import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.lab.trace.TraceRecorder;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs simulations on several threads, prints the progress, and reports every seed that fails. */
@@ -23,11 +23,8 @@ final class Soak {
 
     // The lock of this object guards the fields below.
     private final Coverage coverage = new Coverage();
-    /** The seeds that have failed, by the kind of their failure. */
-    private final Map<String, List<Long>> kinds = new TreeMap<>();
+    private final SoakResult result = new SoakResult();
 
-    private long seeds;
-    private long failures;
     private long events;
     private long simulatedMillis;
     private long acknowledged;
@@ -38,7 +35,7 @@ final class Soak {
         this.out = out;
     }
 
-    /** Returns whether all seeds passed. */
+    /** Returns whether the soak has passed, see {@link SoakResult}. */
     boolean run(long millis) throws InterruptedException {
         long deadlineNanos = begunNanos + millis * 1_000_000;
         List<Thread> workers = new ArrayList<>();
@@ -62,9 +59,9 @@ final class Soak {
         synchronized (this) {
             out.print(coverage);
             coverage.missing(Simulation.expectedCoverage()).forEach(missing -> out.println("  never: " + missing));
-            kinds.forEach((kind, failed) -> out.println("failed: " + kind + ": " + failed));
+            result.lines().forEach(out::println);
             out.flush();
-            return failures == 0;
+            return result.hasPassed();
         }
     }
 
@@ -75,40 +72,45 @@ final class Soak {
             try {
                 ran(Simulation.run(seed, TraceRecorder.OFF));
             } catch (Throwable escaped) { // if a thread ended unnoticed, the soak would seem to find nothing
-                failed(seed, escaped.getClass().getSimpleName(), "seed " + seed + ": FAILED, " + escaped);
+                escaped(seed, escaped);
             }
         }
     }
 
-    private synchronized void failed(long seed, String kind, String what) {
-        failures++;
-        kinds.computeIfAbsent(kind, first -> new ArrayList<>()).add(seed);
-        out.println(what);
-        out.println("To repeat it: ringleader simulate --seed " + seed);
-        out.flush();
+    private synchronized void escaped(long seed, Throwable escaped) {
+        result.add(seed, List.of(new SimulationFailure("Something escaped", escaped)));
+        print(seed, "seed " + seed + ": FAILED, " + FailureKind.SAFETY + ", " + escaped);
     }
 
     private synchronized void ran(Outcome outcome) {
-        seeds++;
+        result.add(outcome.seed(), outcome.failures());
         events += outcome.events();
         simulatedMillis += outcome.simulatedMillis();
         acknowledged += outcome.acknowledged();
         coverage.add(outcome.coverage());
-        if (!outcome.passed()) {
-            failed(outcome.seed(), outcome.kind(), outcome.toString());
-        }
+        outcome.failure()
+                .ifPresent(worst -> print(
+                        outcome.seed(),
+                        worst.kind() == FailureKind.TIMING
+                                ? "seed " + outcome.seed() + ": " + worst.kind() + ", " + worst.summary()
+                                : outcome.toString()));
+    }
+
+    private void print(long seed, String what) {
+        out.println(what);
+        out.println("To repeat it: ringleader simulate --seed " + seed);
+        out.flush();
     }
 
     private synchronized void report() {
         double seconds = (System.nanoTime() - begunNanos) / 1e9;
         out.printf(
                 Locale.ROOT,
-                "%.0f s: %d seeds, %d failed; %.0f seeds a minute, %.1f simulated hours an hour, %.0f events a second,"
+                "%.0f s: %s; %.0f seeds a minute, %.1f simulated hours an hour, %.0f events a second,"
                         + " %d commands acknowledged; %d of %d things seen%n",
                 seconds,
-                seeds,
-                failures,
-                seeds / seconds * 60,
+                result.counts(),
+                result.seeds() / seconds * 60,
                 simulatedMillis / 1e3 / seconds,
                 events / seconds,
                 acknowledged,

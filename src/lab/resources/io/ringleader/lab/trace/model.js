@@ -53,7 +53,7 @@ class Model {
     this.clients = [...clients].sort((a, b) => a - b);
     this.messages = this.pairMessages();
     this.operations = this.pairOperations();
-    this.failure = this.events.find((event) => event.kind === 'fail') || null;
+    this.failure = this.events.findLast((event) => event.kind === 'fail') || null; // a run goes on after a failure of timing
     this.landmarks = this.events.filter(isLandmark).map((event) => event.i);
   }
 

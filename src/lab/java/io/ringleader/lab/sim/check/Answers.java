@@ -4,9 +4,9 @@ import io.ringleader.config.Limits;
 import io.ringleader.config.Schema;
 import io.ringleader.gateway.session.NodeCommands;
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
-import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Fault;
@@ -126,11 +126,6 @@ public final class Answers {
         refusals.onEviction();
     }
 
-    /** Called when a write begins to wait for evictions. */
-    public void onWaitingWrite() {
-        refusals.onWaitingWrite();
-    }
-
     /** Called at least once a second while a node counts on no evictions of some partition. */
     public void onSilentPartition() {
         refusals.onSilentPartition();
@@ -170,10 +165,6 @@ public final class Answers {
     private final class Judge implements TextClient.Listener {
         private final int node;
         private final boolean isProxy;
-
-        /** The process of the proxy, if it was ready when the client began to connect; otherwise null. */
-        private final SimProxy readyProxy;
-
         private final ArrayDeque<Asked> waiting = new ArrayDeque<>();
         private int silent;
         private boolean hasBegunTransaction;
@@ -189,9 +180,6 @@ public final class Answers {
         Judge(int node) {
             this.node = node;
             isProxy = Proxies.isProxy(node);
-            readyProxy = isProxy && cluster.proxies().started().contains(node)
-                    ? cluster.proxies().get(node)
-                    : null;
             mayBeClosed = !isProxy && cluster.options().settings.get(Schema.CLIENT_IDLE) > 0;
         }
 
@@ -243,7 +231,8 @@ public final class Answers {
         public void lost() {
             if ((isProxy || !waiting.isEmpty()) && !mayBeClosed && isPromised()) {
                 Asked asked = waiting.isEmpty() ? new Asked("", 0, cluster.nowMillis()) : waiting.peek();
-                throw failure("A connection is closed on an ordinary day", asked, TextClient.LOST);
+                throw failure(
+                        FailureKind.LIVENESS, "A connection is closed on an ordinary day", asked, TextClient.LOST);
             }
             Stream.concat(Stream.of(transaction), waiting.stream().map(Asked::transaction))
                     .filter(Objects::nonNull)
@@ -277,15 +266,23 @@ public final class Answers {
                 mayBeClosed = true;
                 if (!exceedsLimit(asked, error)
                         && (isPromised || !(isUnavailable(asked.command, error) || isReplaced(asked, error)))) {
-                    throw failure(
-                            isPromised ? "A command fails on an ordinary day" : "An error has no reason", asked, error);
+                    throw isPromised
+                            ? failure(
+                                    FailureKind.ofAnswer(ERROR + error),
+                                    "A command fails on an ordinary day",
+                                    asked,
+                                    error)
+                            : failure(FailureKind.SAFETY, "An error has no reason", asked, error);
                 }
             }
             boolean isLate =
                     isPromised ? waitedMillis > promisedMillis(asked) : missesTimeout(asked, answer, waitedMillis);
             if (isLate && isTimed && !UNTIMED.matcher(asked.command).lookingAt()) {
-                throw failure(
-                        "An answer is late", asked, answer.substring(lastLine) + " after " + waitedMillis + " ms");
+                String late = answer.substring(lastLine) + " after " + waitedMillis + " ms";
+                if (missesTimeout(asked, answer, waitedMillis)) {
+                    throw failure(FailureKind.LIVENESS, "An answer misses its timeout", asked, late);
+                }
+                cluster.reportTiming("An answer is late", describe(asked, late));
             }
         }
 
@@ -343,7 +340,7 @@ public final class Answers {
                     asked.command.startsWith("gat") || (hasBegunTransaction && asked.command.startsWith("get"));
             int commands =
                     isByKey ? asked.command.trim().split(" ").length - (asked.command.startsWith("gat") ? 2 : 1) : 1;
-            return waitedMillis - startMillis()
+            return waitedMillis - startMillis(asked)
                             > (2 * Math.max(1 + answer.length() / wholeGetBytes(), commands) + asked.silent)
                                     * (cluster.options().commandTimeoutMillis + SLACK_MILLIS)
                     && troublesOf(asked).stream()
@@ -351,18 +348,24 @@ public final class Answers {
                                     each.is(Fault.Trait.LATE) && (each.nodes.isEmpty() || each.nodes.contains(node)));
         }
 
-        /** Returns how long a command may wait for a starting proxy. A connection may reach the next process of the proxy. */
-        private long startMillis() {
-            return isProxy && cluster.proxies().get(node) != readyProxy ? Schema.COMMAND.fallback() : 0;
+        /** A starting proxy holds a command for up to the default timeout. */
+        private long startMillis(Asked asked) {
+            return isProxy && cluster.proxies().get(node).wasStartingAt(asked.sentMillis)
+                    ? Schema.COMMAND.fallback()
+                    : 0;
         }
 
         private List<Trouble> troublesOf(Asked asked) {
             return scene.harmAt(node, asked.sentMillis - UNREST_MILLIS);
         }
 
-        private SimulationFailure failure(String check, Asked asked, String answer) {
-            return cluster.failure(check + (isProxy ? ": proxy " : ": node ") + node + " answers \"" + brief(answer)
-                    + "\" to \"" + brief(asked.command) + "\". Recent troubles: " + troublesOf(asked));
+        private SimulationFailure failure(FailureKind kind, String check, Asked asked, String answer) {
+            return cluster.failure(kind, check + ": " + describe(asked, answer));
+        }
+
+        private String describe(Asked asked, String answer) {
+            return (isProxy ? "proxy " : "node ") + node + " answers \"" + brief(answer) + "\" to \""
+                    + brief(asked.command) + "\". Recent troubles: " + troublesOf(asked);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim.check;
 
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.apply.StoreHost;
@@ -51,7 +52,8 @@ public final class FlippedBit {
                 if (state != null && state.flushIndex() > beforeIndex) {
                     return false;
                 }
-                throw cluster.failure("A replica with a flipped bit stays: partition " + partition);
+                throw cluster.failure(
+                        FailureKind.LIVENESS, "A replica with a flipped bit stays: partition " + partition);
             }
             cluster.probe(cluster.awaitLeaders().leaderOf(partition)).compareReplicas();
             cluster.runMillis(LOOK_MILLIS);

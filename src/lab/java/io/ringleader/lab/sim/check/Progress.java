@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.lab.sim.ClusterOptions;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.SimulationFailure;
@@ -53,8 +54,6 @@ public final class Progress {
     /** A replica finds out that there is no memory only when it executes a committed write. */
     private static final Set<String> AGREED = Set.of("STORED", "SERVER_ERROR out of memory storing object");
 
-    private static final String NO_SERVICE = " does not serve: ";
-
     private final Scene scene;
     private final SimCluster cluster;
     private final long syncMillis;
@@ -68,6 +67,9 @@ public final class Progress {
 
     /** What went wrong in the latest round of commands; empty if all went well. */
     private String wrong = "";
+
+    /** Describes an answer of the latest round that was right but late; empty if there was none. */
+    private String late = "";
 
     /**
      * @param syncMillis how long each healthy disk needs for a sync
@@ -83,7 +85,12 @@ public final class Progress {
 
     /** Returns within what time a healthy majority serves, by docs/guarantees.md. */
     private static long promisedMillis(ClusterOptions options, long syncMillis) {
-        return PROMISED_TIMEOUTS * options.electionTimeoutMillis + options.slowWorkMillis() + BOUND_SYNCS * syncMillis;
+        return PROMISED_TIMEOUTS * options.electionTimeoutMillis + slowWorkMillis(options, syncMillis);
+    }
+
+    /** Returns how much the drawn delays add to the time for any progress. */
+    public static long slowWorkMillis(ClusterOptions options, long syncMillis) {
+        return options.slowWorkMillis() + BOUND_SYNCS * syncMillis;
     }
 
     /** Chooses a core, heals it, and waits until the cluster has settled. */
@@ -91,7 +98,7 @@ public final class Progress {
         drawCore();
         scene.heal(trouble -> core.containsAll(trouble.nodes) && !trouble.is(Fault.Trait.HARMLESS));
         cluster.note("only " + core + " are healed, and these troubles stay: " + scene.harm());
-        long boundMillis = BOUND_MILLIS + cluster.options().slowWorkMillis() + BOUND_SYNCS * syncMillis;
+        long boundMillis = BOUND_MILLIS + slowWorkMillis(cluster.options(), syncMillis);
         long changedMillis = cluster.nowMillis();
         boolean isUsual = isUsualFailover();
         long usualMillis = promisedMillis(cluster.options(), syncMillis);
@@ -106,13 +113,18 @@ public final class Progress {
                     return;
                 }
             }
-            if (isUsual && wrong.contains(NO_SERVICE) && askedMillis > changedMillis + usualMillis) {
-                throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
+            if (isUsual && !wrong.isEmpty() && askedMillis > changedMillis + usualMillis) {
+                reportTiming(
+                        "A fail-over is slow", wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
             }
             if (wrong.isEmpty() && !terms.equals(before)) {
                 wrong = "Terms keep growing: from " + before + " to " + terms;
             }
-            if (!wrong.isEmpty() && askedMillis > changedMillis + boundMillis) {
+            boolean isOverdue = askedMillis > changedMillis + boundMillis;
+            if (isOverdue) {
+                reportLateAnswer();
+            }
+            if (isOverdue && !wrong.isEmpty()) {
                 if (keepsUp || isUnloaded) {
                     throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
                 }
@@ -127,7 +139,8 @@ public final class Progress {
             boolean mayStepDown = askedMillis - changedMillis
                             < PROMISED_TIMEOUTS * cluster.options().electionTimeoutMillis
                     && !IntStream.range(0, terms.size()).map(cluster::leaderOf).allMatch(core::contains);
-            wellMillis = wrong.isEmpty() && !mayStepDown ? wellMillis : cluster.nowMillis();
+            boolean isWell = wrong.isEmpty() && (late.isEmpty() || isOverdue) && !mayStepDown;
+            wellMillis = isWell ? wellMillis : cluster.nowMillis();
         }
         new LogEndSpread(cluster, core).require();
     }
@@ -152,9 +165,12 @@ public final class Progress {
             } else if (!wrong.isEmpty()) {
                 throw failure("Service does not last. " + wrong);
             }
+            reportLateAnswer();
         }
         if (IntStream.range(0, terms.size()).anyMatch(each -> terms.get(each) - before.get(each) > LATE_TERMS_MAX)) {
-            throw failure("Terms keep growing: from " + before + " to " + terms + " within " + millis + " ms");
+            reportTiming(
+                    "A settled cluster has many elections",
+                    "terms grow from " + before + " to " + terms + " within " + millis + " ms");
         }
     }
 
@@ -186,6 +202,7 @@ public final class Progress {
         List<Integer> up = up();
         core.forEach(scene::start);
         wrong = "";
+        late = "";
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             for (int node : cluster.nodes()) {
                 if (mustServe(node, partition)) {
@@ -289,16 +306,30 @@ public final class Progress {
                 String what = "partition " + partition + " at node " + node + " answers " + answer + " after "
                         + waitedMillis + " ms";
                 if (!AGREED.contains(answer) && !answer.endsWith("END")) {
-                    wrong = core.contains(node) ? "A healthy majority" + NO_SERVICE + what : wrong;
-                    wrong = wrong.isEmpty() ? "A node that reaches a healthy majority" + NO_SERVICE + what : wrong;
-                } else if (wrong.isEmpty() && isFast && core.contains(node) && waitedMillis > WAIT_MAX_MILLIS) {
-                    wrong = "A healthy majority lets clients wait: " + what;
+                    wrong = core.contains(node) ? "A healthy majority does not serve: " + what : wrong;
+                    wrong = wrong.isEmpty() ? "A node that reaches a healthy majority does not serve: " + what : wrong;
+                } else if (isFast && core.contains(node) && waitedMillis > WAIT_MAX_MILLIS) {
+                    late = what;
                 }
             });
         }
     }
 
+    private void reportLateAnswer() {
+        if (!late.isEmpty()) {
+            reportTiming("A healthy majority lets clients wait", late);
+        }
+    }
+
+    private void reportTiming(String check, String details) {
+        cluster.reportTiming(check, withTroubles(details));
+    }
+
     private SimulationFailure failure(String what) {
-        return cluster.failure(what.replace("\r\n", " ") + ". Healed: " + core + ". Troubles: " + scene.harm());
+        return cluster.failure(FailureKind.LIVENESS, withTroubles(what));
+    }
+
+    private String withTroubles(String what) {
+        return what.replace("\r\n", " ") + ". Healed: " + core + ". Troubles: " + scene.harm();
     }
 }

@@ -7,13 +7,11 @@ import io.ringleader.node.Node;
 import io.ringleader.ring.Ring;
 import io.ringleader.store.execute.StoreCounters.Counter;
 import java.util.Arrays;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
  * Decides whether a healthy cluster may refuse a write for lack of memory: only if the write would not fit even after
- * evicting all cached items. And a leader may evict only if a node is nearly full, or if a write waits
- * because of a guessed size.
+ * evicting all cached items. And a leader may evict only if a node is nearly full.
  */
 final class Refusals {
     /** More than a set takes in addition to the bytes of its command. */
@@ -37,7 +35,7 @@ final class Refusals {
     private long[] sizes;
     /** When {@link #sizes} were measured. */
     private long lookMillis;
-    /** When a node was last nearly full, or seemed so while a write waited. */
+    /** When a node was last nearly full. */
     private long fullMillis = -REPORTS_MILLIS;
     /** When a node last found a partition silent. */
     private long silentMillis = Long.MIN_VALUE;
@@ -107,7 +105,7 @@ final class Refusals {
         }
         countRefusals();
         lookMillis = cluster.nowMillis();
-        fullMillis = fullestBytes(sizes) >= roomBytes() / 100 * FULL_PERCENT ? cluster.nowMillis() : fullMillis;
+        fullMillis = fullestBytes() >= roomBytes() / 100 * FULL_PERCENT ? cluster.nowMillis() : fullMillis;
     }
 
     /** Divides the bytes of each partition among the partitions that a repartition has made of it. */
@@ -133,44 +131,12 @@ final class Refusals {
 
     /** Called when a leader evicts. Requires that the partitions of some node have recently nearly filled this node. */
     void onEviction() {
-        // A flush may empty the store just after the store has chosen the victims, so the previous sizes count, too.
-        long previousBytes = cluster.nowMillis() - lookMillis > REPORTS_MILLIS ? 0 : fullestBytes(sizes);
         look();
-        if (cluster.nowMillis() - fullMillis > REPORTS_MILLIS
-                && Math.max(previousBytes, fullestBytes(sizes)) < leastBytes()) {
-            throw cluster.failure("A leader evicts without need: no node has more than " + fullestBytes(sizes) + " of "
-                    + roomBytes() + " bytes");
+        if (cluster.nowMillis() - fullMillis > REPORTS_MILLIS && fullestBytes() < leastBytes()) {
+            cluster.reportTiming(
+                    "A leader evicts without need",
+                    "no node has more than " + fullestBytes() + " of " + roomBytes() + " bytes");
         }
-    }
-
-    /**
-     * A node must guess the sizes of other partitions just after its start, and while they are silent. If a write waits and the
-     * guess fills a node, then leaders may evict, because otherwise the write would fail.
-     */
-    void onWaitingWrite() {
-        look();
-        for (int node : cluster.nodes()) {
-            boolean isNew = cluster.nowMillis() - cluster.startedMillis(node) <= REPORTS_MILLIS;
-            if (cluster.isUp(node) && (isNew || wasAnySilentSince(cluster.nowMillis()))) {
-                long[] guessed = guessedBy(node);
-                if (!Arrays.equals(guessed, sizes) && fullestBytes(guessed) >= leastBytes()) {
-                    fullMillis = cluster.nowMillis();
-                }
-            }
-        }
-    }
-
-    /** Returns the sizes, but raises each size that the node does not know to the average of its known partitions. */
-    private long[] guessedBy(int node) {
-        IntPredicate isKnown = cluster.probe(node)::knowsSize;
-        long averageBytes = (long) partitionsOn(node)
-                .filter(isKnown)
-                .mapToLong(each -> sizes[each])
-                .average()
-                .orElse(0);
-        return IntStream.range(0, sizes.length)
-                .mapToLong(each -> isKnown.test(each) ? sizes[each] : Math.max(sizes[each], averageBytes))
-                .toArray();
     }
 
     /** Returns how much a node must hold before leaders may evict for the writes that wait. */
@@ -179,11 +145,11 @@ final class Refusals {
         return roomBytes() / 100 * FULL_PERCENT - Math.min(wantedBytes, roomBytes() / 2);
     }
 
-    /** Returns the most that a node holds or will hold, if the replicas of each partition have these sizes. */
-    private long fullestBytes(long[] byPartition) {
+    /** Returns the most that a node holds or will hold, if each replica is as large as the largest replica of its partition. */
+    private long fullestBytes() {
         return cluster.nodes().stream()
                 .mapToLong(node ->
-                        partitionsOn(node).mapToLong(each -> byPartition[each]).sum())
+                        partitionsOn(node).mapToLong(each -> sizes[each]).sum())
                 .max()
                 .orElse(0);
     }

@@ -10,6 +10,7 @@ import io.ringleader.config.Schema;
 import io.ringleader.config.SettingsOrder;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Draws;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SecondProcess;
 import io.ringleader.lab.sim.Sight;
@@ -186,7 +187,7 @@ public final class Mistakes {
         List<String> answers = new ArrayList<>();
         while (!answers.contains("STORED")) {
             if (cluster.nowMillis() > endMillis) {
-                throw cluster.failure("Settings cannot be applied: " + answers);
+                throw cluster.failure(FailureKind.LIVENESS, "Settings cannot be applied: " + answers);
             }
             answers.clear();
             int node = anyNode();

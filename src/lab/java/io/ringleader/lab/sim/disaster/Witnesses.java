@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.disaster;
 
 import io.ringleader.lab.sim.Draws;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
@@ -185,8 +186,10 @@ final class Witnesses {
             if (!answer.startsWith("SERVER_ERROR") && !answer.equals(TextClient.LOST)) {
                 return answer;
             } else if (cluster.nowMillis() > endMillis) {
-                throw cluster.failure("The cluster does not serve after a disaster: node " + node + " answers " + answer
-                        + " to " + command.lines().toList());
+                throw cluster.failure(
+                        FailureKind.ofAnswer(answer),
+                        "The cluster does not serve after a disaster: node " + node + " answers " + answer + " to "
+                                + command.lines().toList());
             }
             // A write with an unknown outcome must not take effect after a later write.
             cluster.runMillis(TextClient.isUnknown(answer) ? timeoutMillis : AGAIN_MILLIS);

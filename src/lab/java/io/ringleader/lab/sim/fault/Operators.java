@@ -3,6 +3,7 @@ package io.ringleader.lab.sim.fault;
 import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.Draws;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.repartition.NextCluster;
@@ -153,7 +154,7 @@ public final class Operators {
             cluster.runUntil(() -> !answer.isEmpty(), CORRECTED_MILLIS, "the order of a ring is answered");
             cluster.note("ring " + next.version() + " with the true addresses: " + answer);
             if (cluster.nowMillis() > deadlineMillis) {
-                throw cluster.failure("The ring cannot be corrected: " + answer);
+                throw cluster.failure(FailureKind.LIVENESS, "The ring cannot be corrected: " + answer);
             }
             cluster.runMillis(ASK_AGAIN_MILLIS);
             next = RingChanges.withTrueAddresses(scene, cluster.ring());

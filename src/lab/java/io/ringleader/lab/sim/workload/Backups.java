@@ -6,6 +6,7 @@ import io.ringleader.backup.BackupReader;
 import io.ringleader.cli.backup.RunningCluster;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.MachineSnapshot;
 import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.Sight;
@@ -254,7 +255,8 @@ final class Backups extends PausingClients<SimCluster> {
             answer = client.ask(transaction());
             client.close();
             if (areOver && !answer.equals("STORED")) {
-                throw cluster.failure("A hold does not end: a transaction is answered " + answer);
+                throw cluster.failure(
+                        FailureKind.ofAnswer(answer), "A hold does not end: a transaction is answered " + answer);
             }
         }
         if (backup != null && backup.length < 1 << 20 && random.nextBoolean()) {

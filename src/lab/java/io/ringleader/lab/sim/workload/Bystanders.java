@@ -3,6 +3,7 @@ package io.ringleader.lab.sim.workload;
 import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
@@ -114,11 +115,13 @@ public final class Bystanders extends PausingClients<SimCluster> {
             long waitedMillis = cluster.nowMillis() - sentMillis;
             // The check Answers decides whether the memory was full.
             boolean hasFailed = answer.contains("ERROR") && !answer.startsWith("SERVER_ERROR out of memory");
-            if (waitedMillis > waitMaxMillis || hasFailed || answer.equals(TextClient.LOST)) {
-                throw cluster.failure("A bystander waits for the locks of other clients: " + SimCluster.host(gateway)
-                        + " answers " + answer.lines().toList() + " to "
-                        + command.lines().toList() + " after "
-                        + waitedMillis + " ms, and may take " + waitMaxMillis + " ms");
+            String what = SimCluster.host(gateway) + " answers "
+                    + answer.lines().toList() + " to " + command.lines().toList() + " after " + waitedMillis
+                    + " ms, and may take " + waitMaxMillis + " ms";
+            if (hasFailed || answer.equals(TextClient.LOST)) {
+                throw cluster.failure(FailureKind.ofAnswer(answer), "A bystander is not served: " + what);
+            } else if (waitedMillis > waitMaxMillis) {
+                cluster.reportTiming("A bystander waits for the locks of other clients", what);
             }
             rest(client);
         });

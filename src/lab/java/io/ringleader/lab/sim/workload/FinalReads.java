@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.linearizability.Command;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.workload.ClientRequest.Form;
 import java.util.List;
@@ -48,7 +49,9 @@ final class FinalReads implements Conversation.Listener {
                     + cluster.options().slowWorkMillis();
             do {
                 if (!conversation.isOpen()) {
-                    throw cluster.failure("A connection is closed during the final reads: " + SimCluster.host(node));
+                    throw cluster.failure(
+                            FailureKind.LIVENESS,
+                            "A connection is closed during the final reads: " + SimCluster.host(node));
                 }
                 mayFail = cluster.nowMillis() < endMillis;
                 int[] operations = journal.asks(firstClient + node, request);
@@ -74,6 +77,7 @@ final class FinalReads implements Conversation.Listener {
         hasFailed = heard.stream().anyMatch(each -> !each.isKnown());
         if (hasFailed && !mayFail) {
             throw cluster.failure(
+                    FailureKind.ofAnswer(lastLine),
                     "A read fails although all nodes are up: node " + asked + " answers " + lastLine + " to " + sent);
         }
         journal.hears(sent.request(), sent.operations(), heard);

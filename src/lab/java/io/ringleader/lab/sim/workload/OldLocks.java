@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
@@ -58,9 +59,11 @@ public final class OldLocks {
         long sentMillis = cluster.nowMillis();
         client.send(command, answer -> {
             if (answer.contains(STUCK)) {
-                throw cluster.failure("A command fails at an old lock, although all partitions have leaders: "
-                        + SimCluster.host(server) + " answers \"" + answer + "\" to \"" + command + "\" after "
-                        + (cluster.nowMillis() - sentMillis) + " ms");
+                throw cluster.failure(
+                        FailureKind.LIVENESS,
+                        "A command fails at an old lock, although all partitions have leaders: "
+                                + SimCluster.host(server) + " answers \"" + answer + "\" to \"" + command + "\" after "
+                                + (cluster.nowMillis() - sentMillis) + " ms");
             }
         });
         return client;

@@ -55,10 +55,11 @@ public record PopularPages(SimCluster cluster, Random random) {
                 .max()
                 .orElseThrow();
         if (missed.size() > MISSES_MAX) {
-            throw cluster.failure("Popular pages are evicted: " + missed);
+            cluster.reportTiming("Popular pages are evicted", missed.toString());
         } else if (mostBytes < memoryBytes / 100 * FULL_PERCENT) {
-            throw cluster.failure(
-                    "A cache does not stay full: no node has more than " + mostBytes + " of " + memoryBytes + " bytes");
+            cluster.reportTiming(
+                    "A cache does not stay full",
+                    "no node has more than " + mostBytes + " of " + memoryBytes + " bytes");
         }
     }
 }

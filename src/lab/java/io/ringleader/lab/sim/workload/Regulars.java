@@ -1,11 +1,13 @@
 package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Draws;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -71,19 +73,27 @@ public final class Regulars extends PausingClients<SimCluster> {
             boolean isServed = answer.equals("STORED")
                     || answer.endsWith("END")
                     || (mayBeFull && answer.startsWith("SERVER_ERROR out of memory"));
-            if (!isServed || waitedMillis > (Proxies.isProxy(node) ? proxyWaitMaxMillis : waitMaxMillis)) {
-                throw cluster.failure("Healthy partitions do not serve: node " + node + " answers "
-                        + answer.lines().toList() + " to " + command.lines().toList() + " after " + waitedMillis
-                        + " ms");
+            Supplier<String> what = () -> "node " + node + " answers "
+                    + answer.lines().toList() + " to " + command.lines().toList() + " after " + waitedMillis + " ms";
+            if (!isServed || waitedMillis > timeoutMillis()) {
+                throw cluster.failure(
+                        isServed ? FailureKind.LIVENESS : FailureKind.ofAnswer(answer),
+                        "Healthy partitions do not serve: " + what.get());
+            } else if (waitedMillis > (Proxies.isProxy(node) ? proxyWaitMaxMillis : waitMaxMillis)) {
+                cluster.reportTiming("Healthy partitions let a client wait", what.get());
             }
             rest(client);
         });
     }
 
+    private long timeoutMillis() {
+        return Math.max(waitMaxMillis, cluster.options().commandTimeoutMillis);
+    }
+
     /** Stops the clients, and waits for their last answers. */
     public void finish() {
         stop();
-        cluster.runUntil(this::isAnswered, waitMaxMillis, "healthy partitions answer");
+        cluster.runUntil(this::isAnswered, timeoutMillis(), "healthy partitions answer");
         Stream.of(clients).forEach(TextClient::close);
     }
 }

@@ -4,6 +4,7 @@ import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Draws;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
@@ -211,8 +212,9 @@ public final class Rivals extends PausingClients<SimCluster> {
     private void requireFairShares(int[] moves) {
         IntSummaryStatistics all = IntStream.of(moves).summaryStatistics();
         if (all.getMin() == 0 || FAIR_SHARE * all.getMin() < all.getAverage()) {
-            throw cluster.failure("A rival gets too few turns in a healthy cluster: the rivals have finished "
-                    + Arrays.toString(moves) + " moves");
+            cluster.reportTiming(
+                    "A rival gets too few turns in a healthy cluster",
+                    "the rivals have finished " + Arrays.toString(moves) + " moves");
         }
     }
 
@@ -278,7 +280,7 @@ public final class Rivals extends PausingClients<SimCluster> {
                     history.onRead(second, askedAt, answer);
                     coverage.saw(Sight.SECOND_KEY_READ);
                 } else if (isRacing && !answer.equals(TextClient.LOST)) {
-                    throw cluster.failure("A read fails in a healthy cluster: " + answer);
+                    throw cluster.failure(FailureKind.ofAnswer(answer), "A read fails in a healthy cluster: " + answer);
                 }
                 reader.close();
                 if (--missing[0] == 0) {
@@ -455,8 +457,10 @@ public final class Rivals extends PausingClients<SimCluster> {
         long sentMillis = cluster.nowMillis();
         client.send(command, answer -> {
             if (isRacing && (answer.contains("ERROR") || answer.equals(TextClient.LOST))) {
-                throw cluster.failure("A rival starves in a healthy cluster: it gets \"" + answer + "\" for "
-                        + command.lines().toList() + " after " + (cluster.nowMillis() - sentMillis) + " ms");
+                throw cluster.failure(
+                        FailureKind.ofAnswer(answer),
+                        "A rival starves in a healthy cluster: it gets \"" + answer + "\" for "
+                                + command.lines().toList() + " after " + (cluster.nowMillis() - sentMillis) + " ms");
             }
             then.accept(answer);
         });
@@ -469,7 +473,9 @@ public final class Rivals extends PausingClients<SimCluster> {
             long askedAt = history.now();
             String answer = reader.ask("gets " + key);
             if (!answer.endsWith("END")) {
-                throw cluster.failure("A read fails although all nodes are up: node " + node + " answers " + answer);
+                throw cluster.failure(
+                        FailureKind.ofAnswer(answer),
+                        "A read fails although all nodes are up: node " + node + " answers " + answer);
             }
             history.onRead(key, askedAt, answer);
         }

@@ -2,6 +2,7 @@ package io.ringleader.lab.sim.workload;
 
 import static io.ringleader.lab.sim.Draws.pick;
 
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import java.util.Random;
@@ -37,22 +38,24 @@ public final class Rush {
     /** No other client may be active. */
     public void run() {
         int count = (int) Math.min(pick(random, 60, 250), TRAFFIC_BYTES / valueBytes);
-        requireFloor(count, key -> TextClient.set(key, 0, LargeValues.of(key, ++versions, valueBytes)));
+        requireFloor(count, "set", key -> TextClient.set(key, 0, LargeValues.of(key, ++versions, valueBytes)));
         String read = pick(random, "get ", "gat 0 ");
-        requireFloor(count, key -> read + key);
+        requireFloor(count, read.strip(), key -> read + key);
         send(KEYS, 0, key -> "delete " + key);
     }
 
-    private void requireFloor(int count, UnaryOperator<String> command) {
+    private void requireFloor(int count, String name, UnaryOperator<String> command) {
         long aloneMillis = IntStream.range(0, KEYS)
                 .mapToLong(key -> 1 + send(1, key, command))
                 .max()
                 .orElseThrow();
         long millis = send(count, 0, command);
-        if (successes == 0 || millis > 2 * aloneMillis * successes + PAUSE_MILLIS) {
-            throw cluster.failure("Overload lowers the throughput: " + count + " clients of node " + node + " have "
-                    + successes + " successes in " + millis + " ms, but a single client needs " + aloneMillis
-                    + " ms for " + command.apply("KEY").lines().findFirst().orElseThrow());
+        String what = count + " clients of node " + node + " have " + successes + " successes in " + millis
+                + " ms, but a single client needs " + aloneMillis + " ms for " + name;
+        if (successes == 0) {
+            throw cluster.failure(FailureKind.LIVENESS, "Overload stops all work: " + what);
+        } else if (millis > 2 * aloneMillis * successes + PAUSE_MILLIS) {
+            cluster.reportTiming("Overload lowers the throughput", what);
         }
     }
 

@@ -4,6 +4,7 @@ import io.ringleader.lab.linearizability.ListTransaction;
 import io.ringleader.lab.linearizability.StrictSerializability;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Draws;
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
@@ -315,7 +316,8 @@ final class SharedLists extends PausingClients<SimCluster> {
             Wish last = new Wish(now());
             String answer = client.ask("gets " + key(list));
             if (!answer.endsWith("END")) {
-                throw cluster.failure(key(list) + " cannot be read at node " + node + ": " + answer);
+                throw cluster.failure(
+                        FailureKind.ofAnswer(answer), key(list) + " cannot be read at node " + node + ": " + answer);
             }
             readInto(last, List.of(key(list)), answer);
             done.add(new ListTransaction(last.invoked, now(), last.reads, Map.of()));

@@ -1,0 +1,97 @@
+package io.ringleader.lab.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.ringleader.lab.sim.workload.Regulars;
+import java.util.Collection;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+
+class FailureKindTest {
+    private static final long WAIT_MAX_MILLIS = 100;
+
+    private static SimCluster cluster() {
+        return new SimCluster(1, new ClusterOptions()).start().awaitLeaders();
+    }
+
+    /** A client of node 1 meets the fault. */
+    private static void work(SimCluster cluster, Consumer<SimCluster> fault) {
+        Regulars regulars = new Regulars(cluster, new Random(1), 1, List.of(1), List.of(0), WAIT_MAX_MILLIS, false);
+        fault.accept(cluster);
+        regulars.start(1);
+        cluster.runMillis(1_000);
+        regulars.finish();
+    }
+
+    private static void pauseBriefly(SimCluster cluster) {
+        cluster.pause(1, 4 * WAIT_MAX_MILLIS);
+    }
+
+    private static void requireFailure(FailureKind kind, ThrowingCallable run) {
+        assertThatExceptionOfType(SimulationFailure.class)
+                .isThrownBy(run)
+                .extracting(SimulationFailure::kind)
+                .isEqualTo(kind);
+    }
+
+    @Test
+    void aLongWaitFailsADirectedTestAsAFailureOfTiming() {
+        requireFailure(FailureKind.TIMING, () -> work(cluster(), FailureKindTest::pauseBriefly));
+    }
+
+    @Test
+    void aLongWaitDoesNotEndARunThatCollectsFailuresOfTiming() {
+        SimCluster cluster = cluster();
+        Collection<SimulationFailure> failures = cluster.collectTimingFailures();
+
+        work(cluster, FailureKindTest::pauseBriefly);
+
+        assertThat(failures).map(SimulationFailure::check).containsExactly("Healthy partitions let a client wait");
+    }
+
+    @Test
+    void aMissedTimeoutEndsEveryRunAsAFailureOfLiveness() {
+        SimCluster cluster = cluster();
+        cluster.collectTimingFailures();
+
+        requireFailure(FailureKind.LIVENESS, () -> work(cluster, any -> cluster.isolate(1)));
+    }
+
+    @Test
+    void anErrorThatIsNoTimeoutIsAFailureOfSafety() {
+        assertThat(FailureKind.ofAnswer("SERVER_ERROR out of memory storing object"))
+                .isEqualTo(FailureKind.SAFETY);
+    }
+
+    @Test
+    void aSlowSeedFailsButGoesOnThroughTheCheckOfLinearizability() {
+        long seed = Seeds.withHistory().findFirst().orElseThrow();
+
+        Outcome outcome = Simulation.runWith(seed, FailureKindTest::beSlow);
+
+        assertThat(outcome.passed()).isFalse();
+        assertThat(outcome.verdict()).isPresent();
+        assertThat(outcome.toString()).contains("FAILED, TIMING");
+    }
+
+    @Test
+    void aFailureOfTimingDoesNotHideALaterFailureOfSafety() {
+        Outcome outcome = Simulation.runWith(1, cluster -> {
+            beSlow(cluster);
+            cluster.world().after(2, () -> {
+                throw cluster.failure("A write is lost");
+            });
+        });
+
+        assertThat(outcome.failure()).map(SimulationFailure::check).contains("A write is lost");
+        assertThat(outcome.toString()).contains("FAILED, SAFETY", "Also TIMING, An answer is late");
+    }
+
+    private static void beSlow(SimCluster cluster) {
+        cluster.world().after(1, () -> cluster.reportTiming("An answer is late", "planted"));
+    }
+}
