@@ -118,6 +118,12 @@ public final class HttpPort implements AutoCloseable {
         this(requests -> new ProxySite(surroundings, clock).routes(), address, clock, descriptors, threads);
     }
 
+    /** Opens the port of a node that loads its new partitions. Close it before the node opens its own port. */
+    public static HttpPort whileLoading(HostPort address, Clock clock, Consumer<Runnable> threads) throws IOException {
+        long descriptors = (long) REQUESTS_MAX * Lobby.DESCRIPTORS_PER_CONNECTION;
+        return new HttpPort(requests -> new LoadingSite(clock), address, clock, descriptors, threads);
+    }
+
     private HttpPort(
             IntFunction<HttpRoutes> routesForRequests,
             HostPort address,
@@ -172,6 +178,7 @@ public final class HttpPort implements AutoCloseable {
         }
     }
 
+    /** A second call does nothing. */
     @Override
     public void close() {
         closed.countDown();

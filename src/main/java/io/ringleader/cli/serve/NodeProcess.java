@@ -74,6 +74,7 @@ public final class NodeProcess implements AutoCloseable {
      *
      * @param isAlone whether the node opens no port for peers
      * @param onFailure called if a loop fails because of a bug or a broken disk. It must stop the node
+     * @param onLoaded called when the data is in memory, just before the node opens its ports
      * @throws IOException if the node cannot start; the message says why
      */
     static NodeProcess open(
@@ -81,7 +82,8 @@ public final class NodeProcess implements AutoCloseable {
             NodeConfig self,
             boolean isAlone,
             LoopFailureHandler onFailure,
-            Environment.Restart restart)
+            Environment.Restart restart,
+            Runnable onLoaded)
             throws IOException {
         Descriptors descriptors = descriptors(written);
         ClusterConfig config = Resources.fit(written, self, descriptors);
@@ -91,7 +93,7 @@ public final class NodeProcess implements AutoCloseable {
                     config,
                     directory.disk(),
                     SystemClock.INSTANCE,
-                    () -> new NodeProcess(config, self, descriptors, directory, isAlone, onFailure, restart));
+                    () -> new NodeProcess(config, self, descriptors, directory, isAlone, onFailure, restart, onLoaded));
         } catch (ItemHeap.TooSmall e) {
             throw new IOException(Resources.describe(e, written, self), e);
         } catch (IOException e) {
@@ -107,7 +109,8 @@ public final class NodeProcess implements AutoCloseable {
             DataDirectory directory,
             boolean isAlone,
             LoopFailureHandler onFailure,
-            Environment.Restart restart)
+            Environment.Restart restart,
+            Runnable onLoaded)
             throws IOException {
         this.isAlone = isAlone;
         this.onFailure = onFailure;
@@ -157,6 +160,7 @@ public final class NodeProcess implements AutoCloseable {
             snapshotReaders.shutdown();
         }
         facts(); // now, because later all descriptors may be in use
+        onLoaded.run();
         try {
             listen(config, descriptors); // last, because clients wait from now on until the loops run
         } catch (IOException e) {

@@ -3,8 +3,10 @@ package io.ringleader.cli.serve;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.config.RingRecord;
+import io.ringleader.http.HttpPort;
 import io.ringleader.loop.LoopFailureHandler;
 import io.ringleader.loop.Reason;
+import io.ringleader.loop.SystemClock;
 import io.ringleader.node.Environment;
 import io.ringleader.node.repartition.NextCluster;
 import io.ringleader.node.status.NodeFacts;
@@ -49,12 +51,12 @@ public final class RestartingNode implements AutoCloseable {
         this.self = self;
         this.isAlone = isAlone;
         this.onFailure = onFailure;
-        running = open();
+        running = open(() -> {});
     }
 
-    private NodeProcess open() throws IOException {
+    private NodeProcess open(Runnable onLoaded) throws IOException {
         ClusterConfig config = NextCluster.configAtStart(file, new FileDisk(self.data()));
-        return NodeProcess.open(config, self, isAlone, onFailure, new Environment.Restart() {
+        Environment.Restart restart = new Environment.Restart() {
             @Override
             public void begin() {
                 new Thread(RestartingNode.this::restart, "restart").start(); // a loop cannot wait for its own end
@@ -70,10 +72,24 @@ public final class RestartingNode implements AutoCloseable {
                         NodeProcess.descriptors(config),
                         Runtime.getRuntime().maxMemory());
             }
-        });
+        };
+        return NodeProcess.open(config, self, isAlone, onFailure, restart, onLoaded);
     }
 
-    private synchronized void restart() {
+    /** Keeps the HTTP port open during the load, because a supervisor that has seen this process serve now probes it. */
+    private NodeProcess reopen() throws IOException {
+        if (self.http().isEmpty()) {
+            return open(() -> {});
+        }
+        try (HttpPort loading = HttpPort.whileLoading(
+                self.http().get(),
+                SystemClock.INSTANCE,
+                task -> NodeProcess.daemon("http", task).start())) {
+            return open(loading::close);
+        }
+    }
+
+    synchronized void restart() {
         if (hasEnded) {
             return;
         }
@@ -81,7 +97,7 @@ public final class RestartingNode implements AutoCloseable {
             file = running.fileForRestart(file);
             closeRunning();
             System.gc(); // cheap now, because the heap has hardly any live objects
-            running = open();
+            running = reopen();
             changedUsers.ifPresent(running::setUsers);
             running.start();
         } catch (IOException e) {
