@@ -225,7 +225,7 @@ class MainTest extends CommandHarness {
      */
     @Tag("slow")
     @Test
-    void aNodeIsFoundAsSoonAsItsNameHasAnotherAddress() throws Exception {
+    void aNodeIsFoundSoonAfterItsNameHasAnotherAddress() throws Exception {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.2 moving.test\n");
         try (ServerSocket node = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             List<String> command = JavaCommand.of(List.of("-Djdk.net.hosts.file=" + hosts), Main.class);
