@@ -42,8 +42,7 @@ podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
   runAsGroup: 10001
-  fsGroup: 10001
-  fsGroupChangePolicy: OnRootMismatch
+  fsGroup: 10001 # at each start, Kubernetes opens the files to this group, so you can change runAsUser
 labels: {} # also for all other objects
 
 # For the pods of nodes. Without values, the pods prefer different machines and zones.

@@ -42,6 +42,15 @@ class ChartTest {
         }
     }
 
+    /** A node's files are private. With OnRootMismatch, the kubelet would not open them to the group for another runAsUser. */
+    @Test
+    void theKubeletGivesTheFilesToTheGroupAtEachStart() {
+        assertThat(Path.of("deploy/helm/values.yaml"))
+                .content()
+                .contains("fsGroup:")
+                .doesNotContain("OnRootMismatch");
+    }
+
     @Test
     void theRoleNamesAllPodsThatTheSchemaAllows() {
         assertThat(Path.of("deploy/helm/templates/rights.yaml")).content().contains("until " + Wanted.NODES_MAX);
