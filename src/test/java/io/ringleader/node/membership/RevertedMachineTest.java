@@ -534,7 +534,7 @@ class RevertedMachineTest {
 
     /** Node 1 is cut off as soon as it has noticed its loss, so it has not learned the real ring. */
     @Test
-    void aRecoveryOfOtherPartitionsThanTheRingsDoesNotSpreadARingThatItHasAppliedAlone() throws InterruptedException {
+    void aRingThatItHasAppliedAloneDoesNotSpreadIfOnlyOtherPartitionsAreRecovered() throws InterruptedException {
         startSingleNode(11, 4);
         snapshot = cluster.disk(1).copy(1);
         cluster.apply(1, 1, 2, 3);

@@ -56,7 +56,7 @@ class RevertedNodesProcedureTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void aRevertedMajorityKeepsTheWritesThatAnotherNodeHas(int replicas) throws InterruptedException {
+    void aRevertedHalfOrMajorityKeepsTheWritesThatAnotherNodeHas(int replicas) throws InterruptedException {
         StockedCluster stocked = stock(replicas);
         int holder = stocked.leaderOf(stocked.partitionOf("newer"));
         Runnable revert =
@@ -219,7 +219,7 @@ class RevertedNodesProcedureTest {
 
     // ---- the procedure
 
-    /** Takes steps 1 to 4. */
+    /** Takes steps 1 to 3. */
     private void follow(ClusterConfig file, int... outdated) throws InterruptedException {
         for (int node : outdated) {
             cluster.crash(node);
@@ -265,7 +265,7 @@ class RevertedNodesProcedureTest {
         recovery.carryOut(recovery.plan());
     }
 
-    /** Takes step 5. */
+    /** Takes step 4. */
     private void restoreMovedDirectories(ClusterConfig file) throws IOException {
         PrintWriter unread = new PrintWriter(Writer.nullWriter());
         for (int node : movedAway.keySet()) {
