@@ -153,7 +153,8 @@ public final class RecoverySteps {
         PartitionGroup group = replicas.group(step.partition());
         require(step.id().equals(entry.recovery().inForce()), "a replica continues alone only behind the fence");
         require(group.raft.lastIndex() == step.lastIndex(), "a partition continues from the state that was shown");
-        // The ring follows the partition that stores it. Suppose a reverted node has applied a ring alone, and only another
+        // The ring follows the partition that stores it. Suppose a reverted node has applied a ring alone, and only
+        // another
         // partition continues from this node: that ring must not replace the ring of the real cluster.
         if (step.partition() == ClusterRecord.PARTITION) {
             entry.trustRing();

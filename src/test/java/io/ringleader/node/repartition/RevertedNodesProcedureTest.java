@@ -59,8 +59,8 @@ class RevertedNodesProcedureTest {
     void aRevertedHalfOrMajorityKeepsTheWritesThatAnotherNodeHas(int replicas) throws InterruptedException {
         StockedCluster stocked = stock(replicas);
         int holder = stocked.leaderOf(stocked.partitionOf("newer"));
-        Runnable revert =
-                stocked.snapshot(IntStream.of(1, 2, 3).filter(node -> node != holder).toArray());
+        Runnable revert = stocked.snapshot(
+                IntStream.of(1, 2, 3).filter(node -> node != holder).toArray());
         writeNewer();
         revert.run();
 
