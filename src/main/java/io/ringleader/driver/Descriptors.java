@@ -40,7 +40,8 @@ final class Descriptors {
                 }
                 if (unexplained == 0 && !hasWarned) {
                     hasWarned = true;
-                    LOG.log(WARNING, "A replica waits for a free file descriptor: " + e.getMessage());
+                    long replica = Threads.presentReplica();
+                    LOG.log(WARNING, "Replica " + replica + " waits for a free file descriptor: " + e.getMessage());
                 }
                 Threads.pause();
             }

@@ -1,5 +1,6 @@
 package io.ringleader.driver;
 
+import io.ringleader.raft.HardState;
 import io.ringleader.raft.Message.ReadIndexReply;
 import io.ringleader.raft.Raft;
 import java.util.ArrayDeque;
@@ -22,6 +23,9 @@ final class Forwarding {
 
     private static final long PAUSE_AFTER_REFUSAL_NANOS = 20_000_000L;
 
+    /** If the old leader lives, its answer may still be in flight when the new leader becomes known. */
+    private static final long WAIT_FOR_OLD_LEADER_NANOS = 100_000_000L;
+
     /** No ReadIndex message has this number, so a reply with it confirms no read. */
     private static final long NO_READ = 0;
 
@@ -37,6 +41,11 @@ final class Forwarding {
     private long nextId;
     private boolean wasRefused;
     private long pauseEndNanos;
+
+    /** The newest term whose leader this replica has known, and since when. */
+    private long leaderTerm;
+
+    private long leaderKnownNanos;
 
     /** At the leader: the followers that wait for a commit, each with the index of its last command. */
     private final Map<Long, Long> awaitedIndexes = new HashMap<>();
@@ -74,6 +83,7 @@ final class Forwarding {
     /** Passes the held commands to the leader, if there is one. */
     void flush(long nowNanos) {
         held.removeIf(Request::hasEnded);
+        giveUpOnOldLeaders(nowNanos);
         unanswered.values().removeIf(sent -> sent.request.hasEnded());
         if (wasRefused) {
             wasRefused = false;
@@ -86,6 +96,19 @@ final class Forwarding {
             proposeHeld();
         } else if (isReachable.test(raft.leader())) {
             forwardHeld();
+        }
+    }
+
+    /** The old leader may have replicated a command before it died, so the command must not go to the new leader. */
+    private void giveUpOnOldLeaders(long nowNanos) {
+        if (raft.leader() != HardState.NOBODY && raft.term() > leaderTerm) {
+            leaderTerm = raft.term();
+            leaderKnownNanos = nowNanos;
+        }
+        for (Sent sent : unanswered.values()) {
+            if (sent.term < leaderTerm && nowNanos - leaderKnownNanos >= WAIT_FOR_OLD_LEADER_NANOS) {
+                sent.request.fail(RequestException.unknown("the old leader has not answered"));
+            }
         }
     }
 
@@ -117,7 +140,7 @@ final class Forwarding {
     void onReply(Frame.ForwardReply reply) {
         Sent sent = unanswered.remove(reply.id());
         if (sent == null) {
-            return; // the request has timed out, or this replica has restarted
+            return; // the request has ended, or this replica has restarted
         }
         if (reply.isRefusal()) {
             retry(sent.request);

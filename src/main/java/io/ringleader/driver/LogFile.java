@@ -3,6 +3,7 @@ package io.ringleader.driver;
 import static java.lang.System.Logger.Level.WARNING;
 import static java.nio.file.StandardOpenOption.APPEND;
 
+import io.ringleader.raft.Created;
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.LogRecords;
 import java.io.BufferedOutputStream;
@@ -110,7 +111,10 @@ final class LogFile {
             throw new IOException(file + " is damaged at byte " + end + ". Replace this replica by a new one.");
         }
         if (end < bytes.length) {
-            LOG.log(WARNING, file + " ends with an incomplete write at byte " + end + ". The replica discards it.");
+            String owner = !records.isEmpty() && records.get(0) instanceof Created created
+                    ? "Replica " + created.server()
+                    : "The replica";
+            LOG.log(WARNING, file + " ends with an incomplete write at byte " + end + ". " + owner + " discards it.");
         }
         return records;
     }

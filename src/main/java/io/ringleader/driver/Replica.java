@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -19,7 +20,8 @@ import java.util.function.LongFunction;
 /**
  * One copy of a replicated {@link StateMachine}, with its log, its snapshots and its connections. Any thread may call
  * the methods. A future fails with a {@link RequestException} if the group cannot serve the request. The threads of the
- * replica complete the futures, so do not block in a callback.
+ * replica complete the futures, so do not block in a callback. The callback of a timeout runs on the JDK's one timer
+ * thread for all {@link CompletableFuture}s, so it would delay every timeout of your program.
  *
  * <p>A replica trusts all who connect to its address, so protect the network by other means.
  */
@@ -61,6 +63,8 @@ public final class Replica implements Closeable {
     private final Transport transport;
     private final RaftLoop loop;
     private final Semaphore room = new Semaphore(IN_FLIGHT_MAX_BYTES);
+    private final Set<Request> openRequests = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<Void>> openChanges = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     private Replica(Settings settings, DirectoryLock lock, Threads threads, Transport transport, RaftLoop loop) {
@@ -83,7 +87,8 @@ public final class Replica implements Closeable {
      * the same id</b>, because it has forgotten its votes and entries. {@linkplain #changeVoters Replace} it instead.
      *
      * @param created the same at each start: {@link Created#voter} for the first replicas of a group, and
-     *     {@link Created#learner} for later replicas
+     *     {@link Created#learner} for later replicas. Give the replicas of a new group ids that no other group has. Then
+     *     this method refuses the directory of another group
      * @param addresses returns the address of the replica with an id, or null. The replica listens at its own address,
      *     and asks again for each new connection, from several threads. For other replicas, an exception counts as
      *     null
@@ -133,7 +138,11 @@ public final class Replica implements Closeable {
 
     /** At the leader, replicates the command, and returns the result of {@link StateMachine#apply}. */
     public CompletableFuture<byte[]> propose(byte[] command) {
-        return begin(command, request -> loop.requests.propose(request, request::fail));
+        return begin(command, request -> {
+            if (request.release()) {
+                loop.requests.propose(request, request::fail);
+            }
+        });
     }
 
     /** At any voter, returns the result of {@link StateMachine#query}. It reflects each acknowledged command. */
@@ -148,7 +157,8 @@ public final class Replica implements Closeable {
 
     /**
      * At the leader, changes who votes. First start the new replicas with {@link Created#learner}. The future has no
-     * timeout, because the new replicas must catch up. Removed replicas {@linkplain #stopped stop} by themselves.
+     * timeout, because the new replicas must catch up. Removed replicas {@linkplain #stopped stop} by themselves. A
+     * call with the voters of the running change waits for that change.
      */
     public CompletableFuture<Void> changeVoters(Set<Long> voters) {
         List<Long> wanted = List.copyOf(voters);
@@ -156,12 +166,18 @@ public final class Replica implements Closeable {
             throw new IllegalArgumentException("The voters are " + voters + ". Name 1 to 255 ids, and count from 1.");
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        if (!loop.raftThread.offer(() -> loop.voters.change(wanted, done), 0)) {
+        openChanges.add(done);
+        done.whenComplete((nothing, e) -> openChanges.remove(done));
+        if (threads.isStopping()) {
+            failAtStop(done);
+        } else if (!loop.raftThread.offer(() -> loop.voters.change(wanted, done), 0)) {
             done.completeExceptionally(RequestException.tryAgain("the replica is overloaded"));
         }
-        stopped.whenComplete(
-                (nothing, e) -> done.completeExceptionally(RequestException.unknown("the replica has stopped")));
         return done;
+    }
+
+    private static void failAtStop(CompletableFuture<Void> change) {
+        change.completeExceptionally(RequestException.unknown("the replica has stopped"));
     }
 
     private CompletableFuture<byte[]> begin(byte[] content, Consumer<Request> onRaftThread) {
@@ -175,13 +191,17 @@ public final class Replica implements Closeable {
             return CompletableFuture.failedFuture(RequestException.tryAgain(why));
         }
         Request request = new Request(content.clone());
-        if (!loop.raftThread.offer(() -> onRaftThread.accept(request), bytes)) {
+        openRequests.add(request);
+        if (threads.isStopping()) { // suppose the Raft thread has ended the open requests since the check above
+            request.failAtStop();
+        } else if (!loop.raftThread.offer(() -> onRaftThread.accept(request), bytes)) {
             request.fail(RequestException.tryAgain("the replica is overloaded"));
         }
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         request.result
                 .orTimeout(settings.requestTimeout().toNanos(), NANOSECONDS)
                 .whenComplete((value, e) -> {
+                    openRequests.remove(request);
                     room.release(bytes);
                     if (e == null) {
                         answer.complete(value);
@@ -200,7 +220,10 @@ public final class Replica implements Closeable {
         return stopped.copy();
     }
 
-    /** Stops the replica, and waits until its directory and its address are free. Do not call this in a callback. */
+    /**
+     * Stops the replica, and waits until its directory and its address are free. Do not call this in a callback. Each
+     * open request fails: with {@code TRY_AGAIN} if it has no effect, and otherwise with {@code UNKNOWN}.
+     */
     @Override
     public void close() {
         threads.stop();
@@ -211,6 +234,8 @@ public final class Replica implements Closeable {
         try {
             threads.runOrStop(this::runUntilStopped);
         } finally {
+            openRequests.forEach(Request::failAtStop);
+            openChanges.forEach(Replica::failAtStop);
             if (threads.failure() == null) {
                 stopped.complete(null);
             } else {

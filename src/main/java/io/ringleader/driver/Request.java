@@ -9,8 +9,16 @@ final class Request {
     final byte[] bytes;
     final CompletableFuture<byte[]> result = new CompletableFuture<>();
 
-    /** Whether the command is certainly in no log that can commit it, and on no connection. */
-    private boolean isHeld;
+    private enum State {
+        /** A question, or a command that the Raft thread has not seen yet. */
+        NEW,
+        /** The command waits for a leader. It is in no log that can commit it, and on no connection. */
+        HELD,
+        /** The command may take effect. */
+        RELEASED
+    }
+
+    private State state = State.NEW;
 
     Request(byte[] bytes) {
         this.bytes = bytes;
@@ -29,7 +37,7 @@ final class Request {
     }
 
     synchronized void hold() {
-        isHeld = true;
+        state = State.HELD;
     }
 
     /** Returns false after the timeout. Then do not send the command: the program may believe that it has no effect. */
@@ -37,13 +45,23 @@ final class Request {
         if (hasEnded()) {
             return false;
         }
-        isHeld = false;
+        state = State.RELEASED;
         return true;
+    }
+
+    /** Call this only if the Raft thread will never see this request again. */
+    void failAtStop() {
+        String why = "the replica has stopped";
+        fail(isReleased() ? RequestException.unknown(why) : RequestException.tryAgain(why));
+    }
+
+    private synchronized boolean isReleased() {
+        return state == State.RELEASED;
     }
 
     /** Call this only after the timeout has ended the request. */
     synchronized RequestException explainTimeout() {
-        return isHeld
+        return state == State.HELD
                 ? RequestException.tryAgain("no leader has accepted it in time. This replica must reach a leader that"
                         + " has a quorum, is not overloaded, and runs release 0.6.0 or later")
                 : RequestException.unknown("there was no result in time");

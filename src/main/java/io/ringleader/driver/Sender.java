@@ -24,6 +24,12 @@ final class Sender implements Closeable {
     private static final int CONNECT_MILLIS = 1_000;
     private static final int PINGS_PER_TIMEOUT = 10;
 
+    /**
+     * An outage is logged after this share of the timeout, which is 4 s. The replicas of a group usually start within
+     * that time, and a request's default timeout is longer.
+     */
+    private static final double WARNING_SHARE = 0.4;
+
     private final long to;
     private final Callable<InetSocketAddress> address;
     private final Runnable onConnected;
@@ -40,6 +46,11 @@ final class Sender implements Closeable {
     private volatile boolean wasSilent;
 
     private boolean hasLookupFailed;
+
+    /** Null if the last connection has had a sign of life. */
+    private Long outageBeganNanos;
+
+    private boolean hasLoggedOutage;
 
     Sender(long to, Callable<InetSocketAddress> address, Runnable onConnected, Threads threads, int silenceMillis) {
         this.to = to;
@@ -75,7 +86,10 @@ final class Sender implements Closeable {
         if (target == null) {
             return List.of();
         }
-        try (Socket socket = new Socket()) {
+        long beganNanos = System.nanoTime();
+        String problem = "no replica of release 0.6.0 or later answers";
+        Socket socket = new Socket();
+        try (socket) {
             current = socket;
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(silenceMillis);
@@ -87,7 +101,27 @@ final class Sender implements Closeable {
             threads.startDaemon("watch-" + to, () -> closeWhenSilent(socket));
             return writeUntilClosed(socket, first);
         } catch (IOException e) {
+            problem = socket.isConnected() ? problem : e.toString();
             return List.of(); // The replica is down. The next frame tries a new connection.
+        } finally {
+            if (answered == socket) {
+                outageBeganNanos = null;
+                hasLoggedOutage = false;
+            } else if (!isClosed) {
+                onUnreachable(target, problem, beganNanos);
+            }
+        }
+    }
+
+    private void onUnreachable(InetSocketAddress target, String problem, long attemptBeganNanos) {
+        if (outageBeganNanos == null) {
+            outageBeganNanos = attemptBeganNanos;
+        }
+        long outageMillis = (System.nanoTime() - outageBeganNanos) / 1_000_000;
+        if (!hasLoggedOutage && outageMillis >= silenceMillis * WARNING_SHARE) {
+            hasLoggedOutage = true;
+            String what = "Replica " + threads.replica() + " cannot reach replica " + to + " at " + target;
+            LOG.log(WARNING, what + ": " + problem + ". If replica " + to + " is running, check this address.");
         }
     }
 
@@ -133,7 +167,8 @@ final class Sender implements Closeable {
             return found;
         } catch (Exception e) {
             if (!hasLookupFailed) {
-                LOG.log(WARNING, "Cannot get the address of replica " + to + ". The next message tries again.", e);
+                String what = "Replica " + threads.replica() + " cannot get the address of replica " + to;
+                LOG.log(WARNING, what + ". The next message tries again.", e);
             }
             hasLookupFailed = true;
             return null;

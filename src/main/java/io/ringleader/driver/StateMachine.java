@@ -6,7 +6,10 @@ import java.io.OutputStream;
 
 /**
  * The state of which each replica has a copy. One thread of the {@link Replica} calls all methods, so they need no
- * locks. They may take their time, because another thread sends the heartbeats.
+ * locks. They may take their time, because another thread sends the heartbeats. But if a method hangs at the leader, the
+ * group stops all writes after about 16 MiB of commands, and elects no other leader.
+ *
+ * <p>Test your machine with {@link StateMachineCheck}.
  */
 public interface StateMachine {
     /**
@@ -24,9 +27,12 @@ public interface StateMachine {
     /** Answers a question, and changes nothing. An exception fails only this read. */
     byte[] query(byte[] question);
 
-    /** Writes the whole state, for a snapshot. */
+    /** Writes the whole state, for a snapshot. If you wrap {@code out} in a stream with a buffer, flush or close it. */
     void save(OutputStream out) throws IOException;
 
-    /** Replaces the whole state by what {@link #save} has written. */
+    /**
+     * Replaces the whole state by what {@link #save} has written. The machine may be used: a replica that has fallen
+     * behind loads the leader's snapshot. So first clear the old state.
+     */
     void load(InputStream in) throws IOException;
 }

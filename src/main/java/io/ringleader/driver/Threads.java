@@ -26,6 +26,10 @@ final class Threads {
         this.replica = replica;
     }
 
+    long replica() {
+        return replica;
+    }
+
     Thread start(String job, Task work) {
         Thread thread = create(job, work);
         thread.start();
@@ -61,6 +65,11 @@ final class Threads {
     /** Returns whether the present thread works for a replica. */
     static boolean isOfReplica() {
         return OWNER.get() != null;
+    }
+
+    /** Returns the id of the replica for which the present thread works. */
+    static long presentReplica() {
+        return OWNER.get().replica;
     }
 
     /** Lets a thread of a replica wait before its next attempt. Ends the thread if the replica stops. */

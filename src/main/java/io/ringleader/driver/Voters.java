@@ -4,8 +4,10 @@ import io.ringleader.raft.Configuration;
 import io.ringleader.raft.HardState;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.ReplicaStatus;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -14,8 +16,11 @@ import java.util.function.Consumer;
 final class Voters {
     private static final long POLL_NANOS = 100_000_000L;
 
+    /** Limits the memory of a program that keeps repeating a change while a new replica is down. */
+    private static final int CALLS_MAX = 1_000;
+
     /** @param unchecked the new replicas that have not reported to this leader yet */
-    private record Change(Configuration wanted, long term, Set<Long> unchecked, CompletableFuture<Void> done) {}
+    private record Change(Configuration wanted, long term, Set<Long> unchecked, Queue<CompletableFuture<Void>> calls) {}
 
     private final Raft raft;
     private final Consumer<Frame> network;
@@ -33,11 +38,19 @@ final class Voters {
             done.completeExceptionally(RequestException.notLeader(raft.leader()));
             return;
         }
-        fail(RequestException.unknown("another change of the voters has begun"));
-        Set<Long> unchecked = new HashSet<>(voters);
-        unchecked.removeAll(raft.configuration().servers());
         Configuration wanted = new Configuration(raft.configuration().version() + 1, voters);
-        change = new Change(wanted, raft.term(), unchecked, done);
+        // Suppose each repeated call began the probes again: a change would never get past them.
+        boolean isRepeated = change != null && leadsChange() && change.wanted.voters().equals(wanted.voters());
+        if (!isRepeated) {
+            fail(RequestException.unknown("another change of the voters has begun"));
+            Set<Long> unchecked = new HashSet<>(voters);
+            unchecked.removeAll(raft.configuration().servers());
+            change = new Change(wanted, raft.term(), unchecked, new ArrayDeque<>());
+        }
+        change.calls.add(done);
+        if (change.calls.size() > CALLS_MAX) {
+            change.calls.remove().completeExceptionally(RequestException.unknown("later calls wait for this change"));
+        }
     }
 
     void onStatus(ReplicaStatus status) {
@@ -78,7 +91,7 @@ final class Voters {
             return;
         }
         if (isInLog && !newest.isJoint() && newest.equals(raft.configurationAt(raft.commitIndex()))) {
-            change.done.complete(null);
+            change.calls.forEach(call -> call.complete(null));
             change = null;
         }
     }
@@ -90,13 +103,13 @@ final class Voters {
     /** A replica is removed only when the configuration without it is committed, so its own change has ended. */
     void onRemoved() {
         if (change != null && raft.configuration().lastVoters().equals(change.wanted.voters())) {
-            change.done.complete(null);
+            change.calls.forEach(call -> call.complete(null));
         }
     }
 
     void fail(RuntimeException reason) {
         if (change != null) {
-            change.done.completeExceptionally(reason);
+            change.calls.forEach(call -> call.completeExceptionally(reason));
             change = null;
         }
     }

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -22,14 +23,22 @@ public final class Blobs implements StateMachine {
     /** The log index of each command that this object has applied. */
     final Queue<Long> indexes = new ConcurrentLinkedQueue<>();
 
+    /** A test can let the machine wait or fail. */
+    volatile Runnable beforeEachCommand = () -> {};
+
     public static byte[] put(int number, int bytes) {
         byte[] command = new byte[bytes];
         new SplittableRandom(number).nextBytes(command);
         return ByteBuffer.wrap(command).putInt(number).array();
     }
 
+    Set<Integer> numbers() {
+        return blobs.keySet();
+    }
+
     @Override
     public void beforeApply(long index) {
+        beforeEachCommand.run();
         indexes.add(index);
     }
 

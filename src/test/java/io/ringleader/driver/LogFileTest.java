@@ -17,6 +17,7 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the log does after a power loss, which killing a process cannot show. */
@@ -25,6 +26,9 @@ class LogFileTest {
 
     @TempDir
     Path directory;
+
+    @RegisterExtension
+    final Warnings warnings = new Warnings(LogFile.class);
 
     private Path file;
     private LogFile log;
@@ -50,6 +54,14 @@ class LogFileTest {
             log.append(List.of(new HardState(3, 1)));
             assertThat(log.read()).containsExactly(CREATED, new HardState(1, 1), new HardState(3, 1));
         }
+    }
+
+    @Test
+    void theWarningAboutAnIncompleteBlockNamesTheReplica() throws IOException {
+        Files.write(file, Arrays.copyOf(whole, whole.length - 1));
+        log.read();
+
+        assertThat(warnings.lines).singleElement().asString().contains("Replica " + CREATED.server() + " discards");
     }
 
     @Test

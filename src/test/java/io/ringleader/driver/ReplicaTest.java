@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs replicas with real threads, files and sockets. */
@@ -41,6 +42,9 @@ class ReplicaTest {
 
     @TempDir
     Path directory;
+
+    @RegisterExtension
+    final Warnings warnings = new Warnings(Sender.class);
 
     private final int firstPort = Ports.freeRow(4, 0);
     private final Map<Long, Replica> running = new TreeMap<>();
@@ -229,6 +233,16 @@ class ReplicaTest {
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
         assertEachReplicaHasAll();
+    }
+
+    @Test
+    void aReplicaWithWrongPortsForItsPeersNamesThem() throws IOException {
+        start(1);
+
+        Await.until("both peers are named", PATIENCE, () -> warnings.lines.size() == 2);
+        for (long peer : List.of(2L, 3L)) {
+            assertThat(warnings.lines).anyMatch(line -> line.contains("replica " + peer + " at " + addressOf(peer)));
+        }
     }
 
     @Test

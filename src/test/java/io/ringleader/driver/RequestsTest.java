@@ -63,8 +63,63 @@ class RequestsTest {
         burst(entries(3, 2, 1, Blobs.put(7, 10)));
         passTime();
 
+        assertThat(failure()).as("soon after the new leader is known").isEqualTo(UNKNOWN);
+        passTime();
         assertThat(frames).hasSize(1);
+    }
+
+    @Test
+    void aRefusalThatArrivesAfterTheFailureSendsNothing() throws Exception {
+        Frame.Forward forward = forwardToReplica2();
+        burst(heartbeat(3, 2, 0));
+        passTime();
+        forwarding.onReply(forward.refused());
+        passTime();
+
+        assertThat(failure()).isEqualTo(UNKNOWN);
+        assertThat(frames).hasSize(1);
+    }
+
+    @Test
+    void aCommandWaitsForItsAnswerWhileNoNewLeaderIsKnown() throws Exception {
+        forwardToReplica2();
+        passTime();
+        burst(new Message.TimeoutNow(2, 1, 1));
+        passTime();
+
+        assertThat(raft.term()).isEqualTo(2);
         assertThat(timeOut()).isEqualTo(UNKNOWN);
+    }
+
+    /** Suppose the old leader lives, and has handed its leadership over. */
+    @Test
+    void theAnswerOfTheOldLeaderMayArriveJustAfterTheNewLeaderIsKnown() throws Exception {
+        Frame.Forward forward = forwardToReplica2();
+        passTime();
+        burst(heartbeat(3, 2, 0));
+        nowNanos += 50_000_000;
+        burst();
+        forwarding.onReply(forward.refused());
+        passTime();
+
+        assertThat(request.result).isNotDone();
+        assertThat(frames).extracting(Frame::to).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void aCommandThatIsHeldAgainAfterARefusalHasNoEffectAtAStop() throws Exception {
+        forwarding.onReply(forwardToReplica2().refused());
+        request.failAtStop();
+
+        assertThat(failure()).isEqualTo(TRY_AGAIN);
+    }
+
+    @Test
+    void aForwardedCommandHasAnUnknownOutcomeAtAStop() throws Exception {
+        forwardToReplica2();
+        request.failAtStop();
+
+        assertThat(failure()).isEqualTo(UNKNOWN);
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,6 +36,9 @@ class TransportTest implements Transport.Receiver {
     private final List<Transport> started = new ArrayList<>();
     private final List<Frame> received = new CopyOnWriteArrayList<>();
     private volatile Supplier<InetSocketAddress> lookup = () -> second;
+
+    @RegisterExtension
+    final Warnings warnings = new Warnings(Sender.class);
 
     @Override
     public void onFrame(Frame frame, int bytes) {
@@ -100,6 +104,63 @@ class TransportTest implements Transport.Receiver {
         start(2, LONG_SILENCE_MILLIS);
 
         assertAFrameArrivesFrom(start(1, LONG_SILENCE_MILLIS));
+        assertThat(warnings.lines).singleElement().asString().contains("Replica 1 cannot get the address of replica 2");
+    }
+
+    @Test
+    void eachOutageLogsOneWarningWithTheAddress() throws IOException {
+        Transport sender = start(1, 500);
+        awaitWarnings(sender, 1);
+        failToConnect(sender, 5);
+        assertThat(warnings.lines)
+                .singleElement()
+                .asString()
+                .startsWith("WARNING Replica 1 cannot reach replica 2 at " + second + ": ");
+
+        Transport receiver = start(2, LONG_SILENCE_MILLIS);
+        Await.until("the outage ends", LIMIT, () -> {
+            sender.send(PROBE);
+            return sender.canForwardTo(2);
+        });
+        receiver.close();
+        awaitWarnings(sender, 2);
+    }
+
+    @Test
+    void aPortAtWhichNoReplicaAnswersLogsAWarning() throws IOException {
+        try (ServerSocket foreign = listenAsReplica2()) {
+            awaitWarnings(start(1, 200), 1);
+            assertThat(warnings.lines.get(0)).contains(":" + foreign.getLocalPort() + ": no replica");
+        }
+    }
+
+    @Test
+    void aReplicaThatStartsALittleLaterCausesNoWarning() throws IOException {
+        Transport sender = start(1, LONG_SILENCE_MILLIS);
+        failToConnect(sender, 5);
+        start(2, LONG_SILENCE_MILLIS);
+        assertAFrameArrivesFrom(sender);
+
+        assertThat(warnings.lines).isEmpty();
+    }
+
+    private void awaitWarnings(Transport sender, int count) {
+        Await.until("a warning is logged", LIMIT, () -> {
+            sender.send(PROBE);
+            return warnings.lines.size() == count;
+        });
+    }
+
+    private void failToConnect(Transport sender, int attempts) {
+        AtomicInteger lookups = new AtomicInteger();
+        lookup = () -> {
+            lookups.incrementAndGet();
+            return second;
+        };
+        Await.until("the attempts have failed", LIMIT, () -> {
+            sender.send(PROBE);
+            return lookups.get() > attempts;
+        });
     }
 
     @Test
