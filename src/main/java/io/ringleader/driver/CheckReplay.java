@@ -1,5 +1,8 @@
 package io.ringleader.driver;
 
+import static io.ringleader.driver.CheckText.DETAIL;
+import static io.ringleader.driver.CheckText.quote;
+
 import io.ringleader.driver.CheckStep.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,6 +16,8 @@ final class CheckReplay {
     /** If chance decides the bytes of a snapshot, this many snapshots show it with near certainty. */
     private static final int RELOADS = 64;
 
+    private static final long ARRAY_OVERHEAD_BYTES = 48;
+
     /**
      * What a step has returned.
      *
@@ -20,13 +25,17 @@ final class CheckReplay {
      * @param returned the machine's own array
      * @param thrown the class of the exception of a query, or null. The message may name an object's address
      */
-    record Outcome(byte[] bytes, byte[] returned, Class<?> thrown) {
+    private record Outcome(byte[] bytes, byte[] returned, Class<?> thrown) {
         static Outcome of(byte[] result) {
             return new Outcome(result == null ? null : result.clone(), result, null);
         }
 
         boolean agreesWith(Outcome other) {
             return Arrays.equals(bytes, other.bytes) && Objects.equals(thrown, other.thrown);
+        }
+
+        String describeBeside(Outcome other) {
+            return thrown == null ? "returns " + quote(bytes, other.bytes) : "throws " + thrown.getName();
         }
     }
 
@@ -60,8 +69,9 @@ final class CheckReplay {
         }
         for (Outcome outcome : atA) {
             if (!Arrays.equals(outcome.bytes, outcome.returned)) {
-                String ending = "the array of the result " + CheckText.quote(outcome.bytes, outcome.returned)
-                        + " now contains " + CheckText.quote(outcome.returned, outcome.bytes);
+                String ending = "an earlier result has changed"
+                        + DETAIL + "it was " + quote(outcome.bytes, outcome.returned)
+                        + DETAIL + "now it is " + quote(outcome.returned, outcome.bytes);
                 return failure(CheckRule.STABLE_RESULT, steps.size(), ending, null);
             }
         }
@@ -80,17 +90,18 @@ final class CheckReplay {
                 for (; place < steps.size(); place++) {
                     String difference = playAtB(b, place);
                     if (difference != null) {
-                        return disagreement(place, describeStep(place) + " " + difference, null);
+                        return disagreement(place, describeStep(place) + difference, null);
                     }
                 }
                 lastSnapshot = lastSnapshotOfA == null ? null : b.save();
             } catch (Exception | AssertionError e) {
-                return disagreement(place, describeStep(place) + ", but at B the machine throws " + e, e);
+                return disagreement(place, describeStep(place) + DETAIL + "B throws " + e, e);
             }
         }
         if (lastSnapshot != null && holdDifferentStates(lastSnapshotOfA, lastSnapshot)) {
-            String ending = "save writes " + CheckText.quote(lastSnapshotOfA, lastSnapshot) + " at A, but "
-                    + CheckText.quote(lastSnapshot, lastSnapshotOfA) + " at B";
+            String ending = "both save a snapshot"
+                    + DETAIL + "A writes " + quote(lastSnapshotOfA, lastSnapshot)
+                    + DETAIL + "B writes " + quote(lastSnapshot, lastSnapshotOfA);
             return disagreement(steps.size(), ending, null);
         }
         return null;
@@ -101,7 +112,7 @@ final class CheckReplay {
         CheckStep step = steps.get(place);
         switch (step.kind()) {
             case APPLY, QUERY -> {
-                return step.isOnlyAtA() ? null : difference(atA.get(place), "at A", call(b, step), "at B");
+                return step.isOnlyAtA() ? null : difference("A", atA.get(place), "B", call(b, step));
             }
             case COPY -> {
                 Outcome outcome = call(b, step);
@@ -111,7 +122,7 @@ final class CheckReplay {
                 }
                 // After other commands, the client may have got its result, and then ignores the result of the copy.
                 return step.isCopyOf(steps.get(last))
-                        ? difference(atA.get(last), "the first time", outcome, "now")
+                        ? difference("the original", atA.get(last), "the copy", outcome)
                         : null;
             }
             case SAVE -> b.save();
@@ -132,11 +143,12 @@ final class CheckReplay {
         }
     }
 
-    private static String difference(Outcome expected, String where, Outcome actual, String whereActual) {
-        return expected.agreesWith(actual)
-                ? null
-                : CheckText.outcome(expected, actual) + " " + where + ", but " + CheckText.outcome(actual, expected)
-                        + " " + whereActual;
+    private static String difference(String firstName, Outcome first, String secondName, Outcome second) {
+        if (first.agreesWith(second)) {
+            return null;
+        }
+        return DETAIL + firstName + " " + first.describeBeside(second)
+                + DETAIL + secondName + " " + second.describeBeside(first);
     }
 
     /**
@@ -167,6 +179,17 @@ final class CheckReplay {
         return true;
     }
 
+    /** Returns about how much memory this object keeps for B. */
+    long memoryBytes() {
+        return steps.stream().mapToLong(step -> length(step.bytes())).sum()
+                + atA.stream().mapToLong(outcome -> 2 * length(outcome.bytes)).sum()
+                + length(lastSnapshotOfA);
+    }
+
+    private static long length(byte[] bytes) {
+        return bytes == null ? 0 : bytes.length + ARRAY_OVERHEAD_BYTES;
+    }
+
     /** Returns the failure of a script that has made these calls. */
     CheckFailure failureOfScript(Throwable cause) {
         return failure(CheckRule.SCRIPT, steps.size(), "the script throws " + cause, cause);
@@ -181,7 +204,7 @@ final class CheckReplay {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < place; i++) {
             Outcome outcome = atA.get(i);
-            lines.add(describeStep(i) + (steps.get(i).isCall() ? " " + CheckText.outcome(outcome, outcome) : ""));
+            lines.add(describeStep(i) + (steps.get(i).isCall() ? " " + outcome.describeBeside(outcome) : ""));
         }
         lines.add(ending);
         return new CheckFailure(seed, rule, stepsUpTo(place), lines, cause);

@@ -34,21 +34,21 @@ enum CheckRule {
             "save must change nothing.",
             "Let save only read the state. It must not drain, sort or clean up a collection."),
     RESTART(
-            "a restart from a snapshot has gone wrong",
+            "two replicas disagree after one has restarted from its snapshot",
             "load must restore all that decides a later result.",
             "Save and load each field, and flush your own streams at the end of save.\n"
                     + "Let no result depend on the order of a HashMap or HashSet."),
     INSTALL(
-            "a replica has gone wrong after it has loaded the leader's snapshot",
+            "two replicas disagree after one has loaded the leader's snapshot",
             "load must replace the whole state, even in a used machine.",
             "Let load first clear each collection and cache, and set each field."),
     COPY(
-            "a repeated command has gone wrong",
-            "A copy of a command must change nothing, and must not get another result than the original.",
+            "the machine has not recognized a repeated command",
+            "A copy of a command must change nothing, and must return the result of the original.",
             "Give each command a client id and a number. Remember the last number and result of each\n"
                     + "client. If a number is not higher, only return this result (section 8 of the Raft paper)."),
     RESTART_AND_COPY(
-            "a repeated command has gone wrong after a restart",
+            "after a restart, the machine has not recognized a repeated command",
             "A machine must recognize a copy of a command even after load.",
             "Save and load the last number and result of each client.");
 

@@ -18,7 +18,7 @@ final class CheckSearch {
     /** The calls of these seeds stay in memory, because replica B plays them again after the pause. */
     private static final int DELAYED_SEEDS = 10;
 
-    private static final int SHRINK_ATTEMPTS_MAX = 2_000;
+    private static final long DELAYED_MAX_BYTES = 32 << 20;
 
     /** A clock that counts milliseconds moves in this time. */
     private static final long SHRINK_PAUSE_NANOS = 1_100_000;
@@ -26,6 +26,8 @@ final class CheckSearch {
     private final Supplier<? extends StateMachine> machines;
     private final StateMachineCheck.Script script;
     private final Duration pause;
+    private final List<CheckReplay> delayed = new ArrayList<>();
+    private long delayedBytes;
     private StateMachine lastMachine;
     private CheckFailure simplest;
 
@@ -37,17 +39,13 @@ final class CheckSearch {
     }
 
     void run() {
-        List<CheckReplay> delayed = new ArrayList<>();
         long pauseEndNanos = System.nanoTime();
         for (int seed = 0; seed < SEEDS && isWorthTrying(CheckRule.DETERMINISM); seed++) {
             // With small seeds, the first numbers of a Random are nearly equal.
             Random random = new Random(new SplittableRandom(seed).nextLong());
             List<CheckStep> calls = record(seed, random);
             if (seed < DELAYED_SEEDS) {
-                // Shrinking cannot afford the pause, so short beginnings of the script are tried, too.
-                for (int count = calls.size(); count > 0; count = count * 2 / 3) {
-                    delayed.add(replay(seed, calls.subList(0, count)));
-                }
+                playAtABeforeThePause(seed, calls);
                 pauseEndNanos = System.nanoTime() + pause.toNanos();
             }
             tryFaults(seed, calls, random);
@@ -55,7 +53,16 @@ final class CheckSearch {
         waitUntil(pauseEndNanos);
         delayed.forEach(replay -> keep(replay.playAtB()));
         if (simplest != null) {
-            throw shrink(simplest).toError();
+            throw new CheckShrinker(simplest, this::playAgain).shrink().toError();
+        }
+    }
+
+    /** Shrinking cannot afford the pause, so this method also plays short beginnings of the script. */
+    private void playAtABeforeThePause(int seed, List<CheckStep> calls) {
+        for (int count = calls.size(); count > 0 && delayedBytes < DELAYED_MAX_BYTES; count = count * 2 / 3) {
+            CheckReplay replay = replay(seed, calls.subList(0, count));
+            delayed.add(replay);
+            delayedBytes += replay.memoryBytes();
         }
     }
 
@@ -115,47 +122,13 @@ final class CheckSearch {
         }
     }
 
-    /** Leaves out ever smaller runs of steps while the failure stays (delta debugging). */
-    private CheckFailure shrink(CheckFailure first) {
-        CheckFailure shortest = first;
-        int attempts = 0;
-        int sizeBefore;
-        do {
-            sizeBefore = shortest.steps().size();
-            for (int length = (sizeBefore + 1) / 2; length > 0; length /= 2) {
-                for (int end = shortest.steps().size(); end > 0 && attempts < SHRINK_ATTEMPTS_MAX; attempts++) {
-                    int start = Math.max(0, end - length);
-                    shortest = without(shortest, start, end);
-                    end = Math.min(start, shortest.steps().size());
-                }
-            }
-        } while (shortest.steps().size() < sizeBefore);
-        return shortest;
-    }
-
-    /** Returns the same kind of failure without the steps in this range, if it still happens. */
-    private CheckFailure without(CheckFailure failure, int start, int end) {
-        List<CheckStep> fewer = new ArrayList<>(failure.steps());
-        fewer.subList(start, end).removeIf(step -> !isNeeded(step, failure.steps()));
-        if (fewer.size() == failure.steps().size()) {
-            return failure;
-        }
-        CheckReplay replay = replay(failure.seed(), fewer);
-        if (failure.rule() == CheckRule.DETERMINISM) {
+    /** Plays some of the steps of the simplest failure. */
+    private CheckFailure playAgain(List<CheckStep> steps) {
+        CheckReplay replay = replay(simplest.seed(), steps);
+        if (simplest.rule() == CheckRule.DETERMINISM) {
             waitUntil(System.nanoTime() + SHRINK_PAUSE_NANOS);
         }
-        CheckFailure still = replay.playAtB();
-        boolean isSame = still != null && still.rule() == failure.rule() && causeOf(still) == causeOf(failure);
-        return isSame ? still : failure;
-    }
-
-    /** Without these steps, the list would show something that Raft never does. */
-    private static boolean isNeeded(CheckStep step, List<CheckStep> steps) {
-        return step.kind() == Kind.INSTALL || steps.stream().anyMatch(other -> other.isCopyOf(step));
-    }
-
-    private static Class<?> causeOf(CheckFailure failure) {
-        return failure.cause() == null ? null : failure.cause().getClass();
+        return replay.playAtB();
     }
 
     private static void waitUntil(long endNanos) {

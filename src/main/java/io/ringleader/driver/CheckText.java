@@ -5,7 +5,11 @@ import java.util.HexFormat;
 
 /** Describes the steps of a {@link StateMachineCheck} in ASCII, which each terminal and test report can show. */
 final class CheckText {
-    private static final int QUOTE_MAX_BYTES = 48;
+    /** Begins a line that says more about a step. */
+    static final String DETAIL = "\n      ";
+
+    private static final int QUOTE_MAX_CHARS = 72;
+    private static final int BYTES_BEFORE_MISMATCH = 12;
 
     private CheckText() {}
 
@@ -15,17 +19,11 @@ final class CheckText {
         return switch (step.kind()) {
             case APPLY -> where + "apply " + bytes + " (index " + step.index() + ")";
             case QUERY -> where + "query " + bytes;
-            case COPY -> "only at B: the copy of " + bytes + " (index " + step.index() + ")";
+            case COPY -> "only at B: apply a copy of " + bytes + " (index " + step.index() + ")";
             case SAVE -> "B saves a snapshot";
             case RESTART -> "B saves a snapshot, and restarts from it";
             case INSTALL -> "A saves a snapshot, and B loads it";
         };
-    }
-
-    static String outcome(CheckReplay.Outcome outcome, CheckReplay.Outcome other) {
-        return outcome.thrown() == null
-                ? "returns " + quote(outcome.bytes(), other.bytes())
-                : "throws " + outcome.thrown().getName();
     }
 
     /** Of a long array, shows only the part in which it begins to differ from the other array. */
@@ -33,15 +31,22 @@ final class CheckText {
         if (bytes == null) {
             return "null";
         }
+        String start = quoteFrom(bytes, 0);
         int mismatch = other == null ? 0 : Arrays.mismatch(bytes, other);
-        int from = mismatch < QUOTE_MAX_BYTES ? 0 : mismatch - QUOTE_MAX_BYTES / 2;
-        int to = Math.min(bytes.length, from + QUOTE_MAX_BYTES);
-        StringBuilder text = new StringBuilder(from > 0 ? "...\"" : "\"");
-        for (int i = from; i < to; i++) {
-            text.append(escape(bytes[i]));
+        boolean isWhole = start.endsWith("\"");
+        return isWhole || mismatch <= BYTES_BEFORE_MISMATCH
+                ? start
+                : "..." + quoteFrom(bytes, mismatch - BYTES_BEFORE_MISMATCH);
+    }
+
+    private static String quoteFrom(byte[] bytes, int from) {
+        StringBuilder text = new StringBuilder();
+        int end = from;
+        while (end < bytes.length && text.length() < QUOTE_MAX_CHARS) {
+            text.append(escape(bytes[end++]));
         }
-        text.append(to < bytes.length ? "\"..." : "\"");
-        return to - from < bytes.length ? text + " of " + bytes.length + " bytes" : text.toString();
+        String quote = "\"" + text + (end < bytes.length ? "\"..." : "\"");
+        return from == 0 && end == bytes.length ? quote : quote + " (" + bytes.length + " bytes)";
     }
 
     private static String escape(byte value) {
