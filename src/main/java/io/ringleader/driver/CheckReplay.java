@@ -147,8 +147,8 @@ final class CheckReplay {
         if (first.agreesWith(second)) {
             return null;
         }
-        return DETAIL + firstName + " " + first.describeBeside(second)
-                + DETAIL + secondName + " " + second.describeBeside(first);
+        return DETAIL + firstName + " " + first.describeBeside(second) + DETAIL + secondName + " "
+                + second.describeBeside(first);
     }
 
     /**

@@ -40,7 +40,8 @@ final class Voters {
         }
         Configuration wanted = new Configuration(raft.configuration().version() + 1, voters);
         // Suppose each repeated call began the probes again: a change would never get past them.
-        boolean isRepeated = change != null && leadsChange() && change.wanted.voters().equals(wanted.voters());
+        boolean isRepeated =
+                change != null && leadsChange() && change.wanted.voters().equals(wanted.voters());
         if (!isRepeated) {
             fail(RequestException.unknown("another change of the voters has begun"));
             Set<Long> unchecked = new HashSet<>(voters);

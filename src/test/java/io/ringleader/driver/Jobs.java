@@ -147,7 +147,8 @@ final class Jobs implements StateMachine {
 
     @Override
     public void save(OutputStream stream) throws IOException {
-        DataOutputStream out = new DataOutputStream(is(Mistake.OMITS_FLUSH) ? new BufferedOutputStream(stream) : stream);
+        DataOutputStream out =
+                new DataOutputStream(is(Mistake.OMITS_FLUSH) ? new BufferedOutputStream(stream) : stream);
         out.writeLong(is(Mistake.OMITS_FIELD) ? 0 : tickets);
         out.writeInt(waiting.size());
         for (String job : waiting) {

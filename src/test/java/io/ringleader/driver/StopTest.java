@@ -111,8 +111,7 @@ class StopTest {
 
         Blobs restarted = new Blobs();
         startOnlyVoter(restarted);
-        assertThat(restarted.numbers())
-                .noneMatch(number -> reason(commands.get(number)) == TRY_AGAIN);
+        assertThat(restarted.numbers()).noneMatch(number -> reason(commands.get(number)) == TRY_AGAIN);
     }
 
     private Replica start(List<Long> voters, Blobs machine) throws IOException {

@@ -80,7 +80,9 @@ class VotersTest {
     }
 
     private Raft start(Created created) {
-        rafts.put(created.server(), new Raft(PersistentState.of(created), RaftConfig.defaults(), new Random(1), nowNanos));
+        rafts.put(
+                created.server(),
+                new Raft(PersistentState.of(created), RaftConfig.defaults(), new Random(1), nowNanos));
         return rafts.get(created.server());
     }
 
