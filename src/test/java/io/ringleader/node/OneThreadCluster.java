@@ -13,6 +13,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.NodeObserver;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.raft.Raft;
@@ -43,8 +44,8 @@ public class OneThreadCluster extends SimCluster {
     }
 
     /** Creates the cluster without starting any node: see {@link #start()}. */
-    public OneThreadCluster(long seed, Consumer<ClusterOptions> choices) {
-        super(seed, chosen(choices));
+    public OneThreadCluster(long seed, Consumer<ClusterOptions> choices, NodeObserver... observers) {
+        super(seed, chosen(choices), observers);
     }
 
     /** Returns a cluster whose nodes run, and whose partitions have leaders. */
