@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AddressBookTest {
     private static final InetSocketAddress OLD = InetSocketAddress.createUnresolved("10.0.0.4", 12211);
@@ -37,6 +39,18 @@ class AddressBookTest {
         book.remember(later, false);
 
         assertThat(book.logEndsOf(4)).containsExactly(later, SEEN);
+    }
+
+    /** A reverted node uses the numbers of its lost segments again. Only the salts tell these segments apart. */
+    @ParameterizedTest
+    @ValueSource(longs = {100, 500, 900})
+    void theEndsOfTwoSegmentsWithTheSameNumberAreBothKept(long offset) {
+        AddressBook book = bookWith(SEEN);
+        LogEnd otherSalt = new LogEnd(4, 7, 78, offset);
+
+        book.remember(otherSalt, false);
+
+        assertThat(book.logEndsOf(4)).containsExactly(otherSalt, SEEN);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.net.peer.LogEnd;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.raft.Raft;
 import io.ringleader.storage.ClusterFile;
@@ -355,6 +356,38 @@ class RevertedMachineTest {
         cluster.runMillis(3_000);
 
         assertThat(isReverted(1)).isTrue();
+    }
+
+    /** Node 2 has seen the lost segment. Node 3 has seen a longer segment with the same number after the revert. */
+    @Test
+    void aLongerSegmentWithTheNumberOfALostSegmentDoesNotHideTheRevert() {
+        takeSnapshotOfSingleNodeThatNode3HasMet(23);
+        cluster.kill(3);
+        restart(1); // each start begins a segment
+        growWriteAndRevertNode1();
+        LogEnd lost = endOfNode1SeenBy(2);
+        cluster.world().cutBetween("node2", "node3");
+        mendLinksOfNode3With(1);
+        cluster.start(1);
+        cluster.set(1, "fork", "x".repeat(10_000));
+        cluster.start(3);
+        cluster.runMillis(3_000);
+        cluster.kill(1);
+        LogEnd rewritten = endOfNode1SeenBy(3);
+        assertThat(rewritten.segment()).isEqualTo(lost.segment());
+        assertThat(rewritten.offset()).isGreaterThan(lost.offset());
+
+        mendLinksOfNode3With(2);
+        cluster.runUntil(() -> cluster.probe(3).reaches(2), 10_000, "node 3 reaches node 2");
+
+        requireThatNode3AloneRevealsTheRevert();
+    }
+
+    private LogEnd endOfNode1SeenBy(int witness) {
+        return cluster.probe(witness).logEnds().stream()
+                .filter(end -> end.node() == 1)
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test

@@ -50,7 +50,10 @@ final class LogEndSpread {
                 && cluster.node(node).ring().equals(Optional.of(cluster.ring()));
     }
 
+    /** Does not call {@link LogEnd#covers}, because the check must notice a fault in that method. */
     private boolean knows(int node, LogEnd seen) {
-        return cluster.probe(node).logEnds().stream().anyMatch(own -> own.covers(seen));
+        return cluster.probe(node).logEnds().stream()
+                .filter(own -> own.log() == seen.log() && own.segment() == seen.segment() && own.salt() == seen.salt())
+                .anyMatch(own -> own.offset() >= seen.offset());
     }
 }
