@@ -98,9 +98,10 @@ record Rest(SimCluster cluster) {
             }
 
             for (Queue row : cluster.isAwake(id) ? cluster.facts(id).queues() : List.<Queue>of()) {
-                boolean isTooHigh = heapBytes > 0 && row.limitBytes() > heapBytes;
-                if (isTooHigh || (row.name().equals("transactions") && row.bytes() != 0)) {
-                    return "Node " + id + " still counts memory, or has a limit above its heap: " + row;
+                if (heapBytes > 0 && row.limitBytes() > heapBytes) {
+                    throw cluster.failure("Node " + id + " has a limit above its heap: " + row);
+                } else if (row.name().equals("transactions") && row.bytes() != 0) {
+                    return "Node " + id + " still counts memory: " + row;
                 }
             }
         }

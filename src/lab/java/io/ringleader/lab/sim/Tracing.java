@@ -137,7 +137,7 @@ final class Tracing {
         record(new TraceEvent.Note(nowNanos(), 0, text));
     }
 
-    /** Records the first failure, and ignores later ones. */
+    /** Records a failure. */
     void failed(String what) {
         record(new TraceEvent.Failed(nowNanos(), what));
     }

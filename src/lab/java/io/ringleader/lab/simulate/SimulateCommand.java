@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         name = "simulate",
         description =
                 "Simulates a whole cluster with random faults. The same seed always does the same. With --minutes, runs"
-                        + " random seeds on all cores and goes on when one fails. Only then a few slow seeds are allowed.",
+                        + " random seeds on all cores and goes on when one fails. Only --minutes tolerates a few slow seeds.",
         mixinStandardHelpOptions = true)
 public final class SimulateCommand extends Subcommand {
     private static final long TRACE_BYTES = 64L << 20;

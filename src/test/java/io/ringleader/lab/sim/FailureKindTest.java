@@ -3,6 +3,8 @@ package io.ringleader.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.ringleader.lab.sim.check.Answers;
+import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.workload.Regulars;
 import java.util.Collection;
 import java.util.List;
@@ -10,6 +12,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FailureKindTest {
     private static final long WAIT_MAX_MILLIS = 100;
@@ -59,6 +63,18 @@ class FailureKindTest {
         cluster.collectTimingFailures();
 
         requireFailure(FailureKind.LIVENESS, () -> work(cluster, any -> cluster.isolate(1)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.5, TIMING", "1.1, LIVENESS"})
+    void aLateAnswerOfAnOrdinaryDayIsAFailureOfTimingOnlyWithinTheTimeout(double timeouts, FailureKind kind) {
+        SimCluster cluster = cluster();
+        Answers answers = new Answers(new Scene(cluster), new Answers.Load(true, 0, false, 1), node -> {});
+        answers.promise(cluster.nodes(), WAIT_MAX_MILLIS);
+        TextClient.Listener judge = answers.at(1);
+        judge.sent("get a\r\n", true);
+
+        requireFailure(kind, () -> judge.answered("END", (long) (timeouts * cluster.options().commandTimeoutMillis)));
     }
 
     @Test

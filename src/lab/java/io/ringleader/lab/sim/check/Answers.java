@@ -279,7 +279,8 @@ public final class Answers {
                     isPromised ? waitedMillis > promisedMillis(asked) : missesTimeout(asked, answer, waitedMillis);
             if (isLate && isTimed && !UNTIMED.matcher(asked.command).lookingAt()) {
                 String late = answer.substring(lastLine) + " after " + waitedMillis + " ms";
-                if (missesTimeout(asked, answer, waitedMillis)) {
+                if (!isPromised
+                        || waitedMillis > cluster.options().commandTimeoutMillis + commitsMillis(asked.silent)) {
                     throw failure(FailureKind.LIVENESS, "An answer misses its timeout", asked, late);
                 }
                 cluster.reportTiming("An answer is late", describe(asked, late));

@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim.check;
 
+import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.net.peer.LogEnd;
 import java.util.List;
@@ -23,7 +24,7 @@ final class LogEndSpread {
 
     void require() {
         if (!cluster.world().runUntil(() -> gap().isEmpty(), SPREAD_MILLIS)) {
-            throw cluster.failure("A revert could go unnoticed: " + gap().orElseThrow());
+            throw cluster.failure(FailureKind.LIVENESS, "A revert could go unnoticed: " + gap().orElseThrow());
         }
     }
 

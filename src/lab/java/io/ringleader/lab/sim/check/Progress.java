@@ -101,6 +101,7 @@ public final class Progress {
         long boundMillis = BOUND_MILLIS + slowWorkMillis(cluster.options(), syncMillis);
         long changedMillis = cluster.nowMillis();
         boolean isUsual = isUsualFailover();
+        boolean staysLate = false;
         long usualMillis = promisedMillis(cluster.options(), syncMillis);
         for (long wellMillis = changedMillis; cluster.nowMillis() - wellMillis < SETTLED_MILLIS; ) {
             long askedMillis = cluster.nowMillis();
@@ -114,17 +115,17 @@ public final class Progress {
                 }
             }
             if (isUsual && !wrong.isEmpty() && askedMillis > changedMillis + usualMillis) {
-                reportTiming(
-                        "A fail-over is slow", wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
+                throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
             }
             if (wrong.isEmpty() && !terms.equals(before)) {
                 wrong = "Terms keep growing: from " + before + " to " + terms;
             }
             boolean isOverdue = askedMillis > changedMillis + boundMillis;
-            if (isOverdue) {
+            if (isOverdue && wrong.isEmpty() && !late.isEmpty() && !staysLate) {
                 reportLateAnswer();
-            }
-            if (isOverdue && !wrong.isEmpty()) {
+                staysLate = true;
+                changedMillis = cluster.nowMillis(); // the late answers have used up the time to settle
+            } else if (isOverdue && !wrong.isEmpty()) {
                 if (keepsUp || isUnloaded) {
                     throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
                 }
@@ -139,7 +140,7 @@ public final class Progress {
             boolean mayStepDown = askedMillis - changedMillis
                             < PROMISED_TIMEOUTS * cluster.options().electionTimeoutMillis
                     && !IntStream.range(0, terms.size()).map(cluster::leaderOf).allMatch(core::contains);
-            boolean isWell = wrong.isEmpty() && (late.isEmpty() || isOverdue) && !mayStepDown;
+            boolean isWell = wrong.isEmpty() && (late.isEmpty() || staysLate) && !mayStepDown;
             wellMillis = isWell ? wellMillis : cluster.nowMillis();
         }
         new LogEndSpread(cluster, core).require();
@@ -168,9 +169,7 @@ public final class Progress {
             reportLateAnswer();
         }
         if (IntStream.range(0, terms.size()).anyMatch(each -> terms.get(each) - before.get(each) > LATE_TERMS_MAX)) {
-            reportTiming(
-                    "A settled cluster has many elections",
-                    "terms grow from " + before + " to " + terms + " within " + millis + " ms");
+            throw failure("Terms keep growing: from " + before + " to " + terms + " within " + millis + " ms");
         }
     }
 
@@ -305,10 +304,12 @@ public final class Progress {
                 long waitedMillis = cluster.nowMillis() - askedMillis;
                 String what = "partition " + partition + " at node " + node + " answers " + answer + " after "
                         + waitedMillis + " ms";
-                if (!AGREED.contains(answer) && !answer.endsWith("END")) {
+                boolean mustBeFast = isFast && core.contains(node);
+                if ((!AGREED.contains(answer) && !answer.endsWith("END"))
+                        || (mustBeFast && waitedMillis > cluster.options().commandTimeoutMillis)) {
                     wrong = core.contains(node) ? "A healthy majority does not serve: " + what : wrong;
                     wrong = wrong.isEmpty() ? "A node that reaches a healthy majority does not serve: " + what : wrong;
-                } else if (isFast && core.contains(node) && waitedMillis > WAIT_MAX_MILLIS) {
+                } else if (mustBeFast && waitedMillis > WAIT_MAX_MILLIS) {
                     late = what;
                 }
             });
@@ -317,12 +318,8 @@ public final class Progress {
 
     private void reportLateAnswer() {
         if (!late.isEmpty()) {
-            reportTiming("A healthy majority lets clients wait", late);
+            cluster.reportTiming("A healthy majority lets clients wait", withTroubles(late));
         }
-    }
-
-    private void reportTiming(String check, String details) {
-        cluster.reportTiming(check, withTroubles(details));
     }
 
     private SimulationFailure failure(String what) {

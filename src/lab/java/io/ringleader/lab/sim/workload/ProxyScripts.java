@@ -106,7 +106,9 @@ public final class ProxyScripts {
         cluster.heal();
         cluster.runMillis(AT_ONCE_MILLIS);
         if (isWithin && inputBytes() > 0) {
-            throw cluster.failure("A node keeps the memory for the frame of a dead proxy: " + inputBytes() + " bytes");
+            cluster.reportTiming("A node keeps the memory for the frame of a dead proxy", inputBytes() + " bytes");
+            cluster.runUntil(
+                    () -> inputBytes() == 0, cluster.options().commandTimeoutMillis, "the nodes free this memory");
         } else if (isWithin) {
             coverage.saw(Sight.PROXY_KILLED_IN_FRAME);
         }

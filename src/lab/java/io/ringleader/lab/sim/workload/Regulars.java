@@ -79,8 +79,10 @@ public final class Regulars extends PausingClients<SimCluster> {
                 throw cluster.failure(
                         isServed ? FailureKind.LIVENESS : FailureKind.ofAnswer(answer),
                         "Healthy partitions do not serve: " + what.get());
-            } else if (waitedMillis > (Proxies.isProxy(node) ? proxyWaitMaxMillis : waitMaxMillis)) {
+            } else if (waitedMillis > waitMaxMillis) {
                 cluster.reportTiming("Healthy partitions let a client wait", what.get());
+            } else if (Proxies.isProxy(node) && waitedMillis > proxyWaitMaxMillis) {
+                cluster.reportTiming("A client of a proxy waits after a kill", what.get());
             }
             rest(client);
         });
