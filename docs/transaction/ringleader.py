@@ -1,6 +1,7 @@
 """Ringleader's transactions for pymemcache. Copy this file into your application. Apache License 2.0."""
 from __future__ import annotations
 
+import inspect
 import re
 from typing import Any
 
@@ -67,7 +68,7 @@ class Transaction:
         settings = vars(getattr(self._client, "_client", self._client))  # a RetryingClient wraps another client
         _require_suitable_client(settings)
         self._is_sent = True
-        stored = bool(self._client.append(_KEY, b"".join(self._commands), noreply=False))
+        stored = _is_stored(self._client.append(_KEY, b"".join(self._commands), noreply=False))
         if not stored and "hasher" in settings:  # directly after a failure, a HashClient may return False without sending
             if settings["clients"][settings["hasher"].get_node(_KEY)].server in settings["_failed_clients"]:
                 raise ConnectionError("The HashClient has not sent the transaction, because its server has just failed.")
@@ -94,6 +95,17 @@ class Transaction:
         self._uses |= uses
         self._commands.append(b" ".join([verb, key, *(b"%d" % number for number in numbers)]) + b"\r\n")
         return self
+
+
+def _is_stored(answer: object) -> bool:
+    if answer is None or isinstance(answer, int):
+        return bool(answer)
+    if inspect.iscoroutine(answer):
+        answer.close()
+    raise TypeError(
+        f"The client has returned a {type(answer).__name__} instead of an answer. "
+        "With asyncio, use a PooledClient of pymemcache, and call: await asyncio.to_thread(transaction.commit)"
+    )
 
 
 def _require_suitable_client(settings: dict[str, Any]) -> None:

@@ -124,6 +124,57 @@ class TransactionExamplesIT {
         assertThat(run(PYTHON, code).with(1)).contains("has not sent the transaction");
     }
 
+    /** Like the clients for asyncio, this client sends a command only when the program awaits it. */
+    @Test
+    void aClientForAsyncioGivesAnException() throws IOException {
+        String code = """
+                from ringleader import Transaction
+                class AsyncClient:
+                    async def append(self, key, value, **options):
+                        return True
+                print(Transaction(AsyncClient()).delete("k").commit())
+                """;
+
+        assertThat(run(PYTHON, code).with(1))
+                .contains("TypeError", "asyncio.to_thread")
+                .doesNotContain("never awaited");
+    }
+
+    @Test
+    void aWrapperMayAnswerWithANumberOrNone() throws IOException {
+        String calls = """
+                class Wrapper:
+                    def append(self, *arguments, **options):
+                        return 1 if client.append(*arguments, **options) else None
+                print([Transaction(Wrapper()).add("wrapped", "x", 0).commit() for _ in range(2)])
+                """;
+
+        assertThat(run(PYTHON, functions("transactions.md") + calls).with(0)).contains("[True, False]");
+    }
+
+    @Test
+    void theLineForAsyncioGivesEachTaskItsOwnAnswer() throws IOException {
+        plain.set("payer", "5");
+        plain.set("payee", "0");
+        String code =
+                """
+                import asyncio
+                from pymemcache.client.base import PooledClient
+                from ringleader import Transaction
+                pool = PooledClient(("127.0.0.1", 11211), timeout=30)
+                async def pay(number):
+                    transaction = Transaction(pool).once(f"pay:{number}", 60).decr("payer", 1).incr("payee", 1)
+                    %s
+                    return stored
+                async def main():
+                    print(sum(await asyncio.gather(*map(pay, range(8)))))
+                asyncio.run(main())
+                """.formatted(example("transactions.md", PYTHON, "to_thread").strip());
+
+        assertThat(run(PYTHON, code).with(0).strip()).isEqualTo("5");
+        assertThat(plain.get("payee")).contains("5");
+    }
+
     @Test
     void onlyTheHolderOfALockCanWriteRenewAndRelease() throws IOException {
         run(PYTHON, example("locks.md", PYTHON)).with(0);
