@@ -21,8 +21,8 @@ public final class ItemRestorer {
     private ItemRestorer() {}
 
     /**
-     * Sends the item, for a key that has none. The node answers only if it does not store the item. Suppose clients
-     * begin to write during a restore: the old values of the backup must not replace their writes.
+     * Sends the item, for a key that has none. The node answers only if it does not store the item, or if the item is
+     * the {@linkplain #isNameDone name} of a transaction. Suppose clients begin to write during a restore: the old values of the backup must not replace their writes.
      *
      * @param unixMillis the time now
      * @return false if nothing was sent, because the item has expired
@@ -60,8 +60,9 @@ public final class ItemRestorer {
             exptime = seconds <= RELATIVE_MAX_SECONDS ? seconds : unixSeconds;
         }
         if (item.isName() && !isBinary(item.key())) { // after a plain write, the name could be evicted
+            // Without noreply, because a full node would otherwise drop the name silently.
             String body = "once " + words(item.key(), "") + " " + exptime + "\r\n";
-            send(node, "append ringleader:transaction 0 0 " + body.length() + " noreply\r\n" + body + "\r\n");
+            send(node, "append ringleader:transaction 0 0 " + body.length() + "\r\n" + body + "\r\n");
             return true;
         }
         String ttl = exptime == 0 ? "" : " T" + exptime;
@@ -73,6 +74,16 @@ public final class ItemRestorer {
         node.send(item.value());
         send(node, "\r\n");
         return true;
+    }
+
+    /**
+     * Returns whether this is a reply to the name of a transaction that leaves nothing to do: the name is stored, its key has
+     * another item, or the name has expired on its way.
+     */
+    public static boolean isNameDone(String reply) {
+        return reply.equals("STORED")
+                || reply.equals("NOT_STORED")
+                || reply.startsWith("CLIENT_ERROR transaction line 1: the name would expire at once");
     }
 
     /**

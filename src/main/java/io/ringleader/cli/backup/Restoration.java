@@ -65,6 +65,8 @@ public final class Restoration {
     private final AnyNode cluster;
     /** Whether a node has given a reply after which it is useless to try again. */
     private boolean isRefused;
+    /** Whether this reply was "out of memory". */
+    private boolean isFull;
     /** Items that no node has acknowledged yet. */
     private final List<ItemRecord> window = new ArrayList<>();
 
@@ -206,6 +208,7 @@ public final class Restoration {
                         + " and restore into an empty cluster. " + remedy());
             }
         }
+        footprint.warnings(reports).forEach(terminal::println);
     }
 
     private String remedy() {
@@ -233,6 +236,7 @@ public final class Restoration {
         try {
             Counts done = send(piece, node);
             unsureItems = Math.max(0, unsureItems - piece.size());
+            piece.forEach(footprint::onRestored);
             piece.clear();
             pieceItems = Math.min(WINDOW_ITEMS, pieceItems + pieceItems / GROWTH_SHARE + 1);
             return done;
@@ -267,11 +271,11 @@ public final class Restoration {
 
     /** Waits until the node has handled all sent items. Returns how many of their keys already had an item. */
     private long countExisting(NodeConnection node) throws IOException {
-        // The node sends no reply for an item that it stores. It answers NS if the key has an item, and MN to mn.
+        // The node sends no reply for a plain item that it stores. It answers NS if the key has an item, and MN to mn.
         long existing = 0;
         String reply = node.ask("mn");
-        for (; reply.startsWith("NS"); reply = node.line()) {
-            existing++;
+        for (; reply.startsWith("NS") || ItemRestorer.isNameDone(reply); reply = node.line()) {
+            existing += reply.startsWith("NS") ? 1 : 0;
         }
         require("MN", reply);
         return existing;
@@ -293,14 +297,23 @@ public final class Restoration {
                 return triesAgain;
             });
         } catch (IOException e) {
-            throw new CommandFailedException("the restore has stopped after " + counts.stored
-                    + " items, because of the cluster. " + e.getMessage()
-                    + (keepsExisting
-                            ? ". You can repeat the command."
-                            : ". Empty the new cluster before you try again. " + remedy()));
+            throw new CommandFailedException(
+                    "the restore has stopped after " + counts.stored + " items, " + whyAndWhatNow(e));
         } catch (InterruptedException e) {
             throw interrupted();
         }
+    }
+
+    private String whyAndWhatNow(IOException failure) {
+        if (isFull) {
+            return "because a node is full. " + footprint.adviceWhenFull(ask(nodes))
+                    + " Restart such nodes with this memory, one by one, and keep their data."
+                    + " Then repeat the command with --keep-existing, which stores the missing items.";
+        }
+        return "because of the cluster. " + failure.getMessage()
+                + (keepsExisting
+                        ? ". You can repeat the command."
+                        : ". Empty the new cluster before you try again. " + remedy());
     }
 
     private String require(String expected, String reply) throws IOException {
@@ -308,6 +321,7 @@ public final class Restoration {
             return reply;
         }
         isRefused = !TRANSIENT.matcher(reply).lookingAt();
+        isFull = reply.startsWith("SERVER_ERROR out of memory");
         throw new IOException("it answers " + reply);
     }
 

@@ -3,17 +3,21 @@ package io.ringleader.cli.backup;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ringleader.backup.BackupWriter;
 import io.ringleader.cli.client.Members;
+import io.ringleader.config.ClusterConfig;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.Bank;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.store.item.ItemRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -21,11 +25,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
@@ -34,6 +41,8 @@ class RestorationTest {
 
     @TempDir
     Path directory;
+
+    private final StringWriter terminal = new StringWriter();
 
     private static byte[] backup() throws IOException {
         return backup("key");
@@ -59,9 +68,14 @@ class RestorationTest {
         return file.toByteArray();
     }
 
-    private static Restoration.Counts restore(OneThreadCluster cluster, byte[] backup) throws IOException {
+    private Restoration.Counts restore(OneThreadCluster cluster, byte[] backup) throws IOException {
+        return restore(cluster, backup, false);
+    }
+
+    private Restoration.Counts restore(OneThreadCluster cluster, byte[] backup, boolean keepsExisting)
+            throws IOException {
         Members members = Members.of(cluster.config(), new Terminal(cluster, 600_000));
-        Restoration restoration = new Restoration(members, "new.toml", false, new PrintWriter(Writer.nullWriter()));
+        Restoration restoration = new Restoration(members, "new.toml", keepsExisting, new PrintWriter(terminal));
         return restoration.run(restoration.verify(new ByteArrayInputStream(backup)), new ByteArrayInputStream(backup));
     }
 
@@ -77,6 +91,17 @@ class RestorationTest {
         return cluster;
     }
 
+    private static OneThreadCluster withLimit(long memoryBytes) {
+        OneThreadCluster cluster = OneThreadCluster.running(1, options -> {
+            options.partitions = 1;
+            options.memoryBytes = memoryBytes;
+            options.itemHeapBytes = 40_000_000;
+        });
+        cluster.awaitVoters();
+        cluster.runMillis(3_000);
+        return cluster;
+    }
+
     @Test
     void aBackupThatDoesNotFitIsRefusedBeforeAnyItemIsStored() {
         OneThreadCluster cluster = small(List.of());
@@ -85,6 +110,40 @@ class RestorationTest {
                 .hasMessageContaining("nothing was restored. Raise -m or limits.memory_bytes to 1 MiB.")
                 .hasMessageContaining("(-Xmx");
         assertThat(cluster.stats(1, "stats")).containsEntry("curr_items", "0");
+    }
+
+    /** The check before the restore does not count the items that the cluster has. */
+    @Test
+    void aRestoreThatFillsANodeFinishesWithTheMemoryThatItNames() throws IOException {
+        byte[] backup = backup("x".repeat(200));
+        OneThreadCluster cluster = withLimit(2 << 20);
+        OneThreadCluster.setKeys(cluster.client(1), 1_000, i -> "v".repeat(1_000));
+        cluster.runMillis(2_000);
+
+        String message = catchThrowable(() -> restore(cluster, backup, true)).getMessage();
+
+        assertThat(message).contains("a node is full", "--keep-existing").doesNotContain("Empty", "flush");
+        Matcher limit = Pattern.compile("limits.memory_bytes, if set, at least (\\d+) MiB")
+                .matcher(message);
+        assertThat(limit.find()).as(message).isTrue();
+        ClusterConfig larger =
+                cluster.file(cluster.ring(), options -> options.memoryBytes = Long.parseLong(limit.group(1)) << 20);
+        cluster.nodes().forEach(cluster::crash);
+        cluster.nodes().forEach(node -> cluster.configure(node, larger));
+        cluster.start().awaitLeaders().runMillis(3_000);
+        Restoration.Counts counts = restore(cluster, backup, true);
+        assertThat(counts.stored() + counts.kept()).isEqualTo(ITEMS);
+        assertThat(counts.kept()).isPositive();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1530000, true", "1800000, false"})
+    void aRestoreWarnsOnlyIfTheRoomIsTight(long limitBytes, boolean warns) throws IOException {
+        assertThat(restore(withLimit(limitBytes), backup("x".repeat(200))).stored())
+                .isEqualTo(ITEMS);
+        assertThat(terminal.toString().contains("WARNING: the items barely fit into node 1"))
+                .as(terminal.toString())
+                .isEqualTo(warns);
     }
 
     @Test
@@ -132,6 +191,40 @@ class RestorationTest {
         assertThat(cluster.stats(1, "stats"))
                 .containsEntry("curr_items", "2")
                 .containsEntry("cached_bytes", "" + (96 + "key-value".length() + "done".length()));
+    }
+
+    /** Returns a backup with 50 names of transactions, and no other item. */
+    private byte[] backupOfNames() throws IOException, InterruptedException {
+        OneThreadCluster old = small(List.of());
+        TextClient client = old.client(1);
+        IntStream.range(0, 50).forEach(i -> client.ask(Bank.transaction("once name" + i + " 0")));
+        Path file = directory.resolve("backup");
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            new RunningCluster(old.config(), new Terminal(old, 600_000))
+                    .backUp(out, new PrintWriter(Writer.nullWriter()));
+        }
+        return Files.readAllBytes(file);
+    }
+
+    @Test
+    void aFullNodeDropsNoNameOfATransactionUnnoticed() throws IOException, InterruptedException {
+        byte[] names = backupOfNames();
+        OneThreadCluster cluster = small(List.of());
+        OneThreadCluster.setKeys(cluster.client(1), 180, i -> "v".repeat(1_000));
+
+        assertThatThrownBy(() -> restore(cluster, names, true)).hasMessageContaining("a node is full");
+    }
+
+    @Test
+    void aNameDoesNotReplaceAnItemOrStopTheRestore() throws IOException, InterruptedException {
+        byte[] names = backupOfNames();
+        OneThreadCluster cluster = small(List.of());
+        cluster.set(1, "name7", "other");
+
+        restore(cluster, names, true);
+        restore(cluster, names, true);
+
+        assertThat(List.of("name7", "name49")).map(cluster.client(1)::value).containsExactly("other", "done");
     }
 
     @Test

@@ -157,7 +157,8 @@ class ExptimesInOneRequestTest {
         ItemRecord name = new ItemRecord(key.getBytes(ISO_8859_1), 0, sentMillis + leftMillis, false, Part.DONE, true);
         ByteArrayOutputStream sent = new ByteArrayOutputStream();
         assertThat(ItemRestorer.store(name, sentMillis, sent::write)).isTrue();
-        assertThat(client.ask(sent.toString(ISO_8859_1) + "mn")).isEqualTo("MN");
+        String request = sent.toString(ISO_8859_1);
+        assertThat(client.ask(request.substring(0, request.length() - 2))).matches(ItemRestorer::isNameDone);
         cluster.runMillis(2_000);
         assertThat(client.value(key)).isNull();
     }

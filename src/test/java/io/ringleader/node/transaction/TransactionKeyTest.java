@@ -37,7 +37,9 @@ class TransactionKeyTest {
                 KEY.getBytes(ISO_8859_1), 0, ItemRecord.NEVER, false, value.getBytes(ISO_8859_1), isName);
         ByteArrayOutputStream sent = new ByteArrayOutputStream();
         ItemRestorer.store(item, 0, sent::write);
-        assertThat(client.ask(sent.toString(ISO_8859_1) + "mn")).isEqualTo("MN");
+        String request = sent.toString(ISO_8859_1);
+        assertThat(client.ask(isName ? request.substring(0, request.length() - 2) : request + "mn"))
+                .isEqualTo(isName ? "STORED" : "MN");
     }
 
     @Test
