@@ -8,6 +8,7 @@ import java.util.Optional;
  *
  * @param well whether the cluster is healthy, see {@link ClusterReport#isWell}. The exit code of the command depends on
  *     this
+ * @param partitions empty if nodes of unrelated clusters answer, and it is unclear which cluster counts
  * @param ring the version of the ring in force; 0 if unknown
  * @param moving the partitions whose replicas are not yet on the nodes that the ring names
  * @param fileDiffers whether the configuration file describes another ring, and its version is not lower

@@ -2,9 +2,11 @@ package io.ringleader.cli.admin;
 
 import io.ringleader.cli.admin.ClusterFacts.Follower;
 import io.ringleader.cli.admin.ClusterFacts.Partition;
+import io.ringleader.cli.client.Leaders;
 import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RepartitionState;
+import io.ringleader.cli.common.Manual;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.config.RingRecord;
 import io.ringleader.ring.Ring;
@@ -13,7 +15,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,8 +33,14 @@ public final class ClusterReport {
     private static final long MIB = 1 << 20;
 
     private final NodePoll poll;
+    private final Clusters clusters;
+    /** The reports as the nodes have sent them. */
+    private final List<NodeReport> answers;
+    /** The nodes to list. The nodes of an unrelated cluster count as down. */
     private final List<NodeReport> nodes;
+
     private final RecoveryAdvice recovery;
+    /** Empty if no node answers, or if it is unclear which cluster counts. */
     private final List<Partition> partitions;
     /** Version of the ring in force; 0 if unknown. */
     private final long ring;
@@ -53,17 +60,23 @@ public final class ClusterReport {
 
     /** @param file the ring in the configuration file; empty if there is no file */
     public ClusterReport(NodePoll poll, Optional<RingRecord> file) {
-        this.poll = poll;
-        List<NodeReport> asked = poll.reports();
-        Optional<RingRecord> inForce = NodeReport.ringOf(asked);
+        clusters = new Clusters(poll.reports());
+        List<NodeReport> asked = clusters.counted();
+        List<NodeReport> strangers = clusters.strangers();
+        this.poll = strangers.isEmpty() ? poll : NodePoll.of(asked);
+        Optional<RingRecord> inForce = clusters.isUndecided() ? Optional.empty() : NodeReport.ringOf(asked);
         // A node that is down and not in the ring has left the cluster, so the report does not list it.
         nodes = asked.stream()
                 .filter(node -> node.isUp()
+                        || strangers.contains(node)
                         || inForce.isEmpty()
                         || node.id() == 0
                         || inForce.get().has(node.id()))
                 .toList();
-        recovery = new RecoveryAdvice(nodes);
+        answers = poll.reports();
+        // A node of an unrelated cluster may call the counted nodes former members. Only EITHER SIDE needs its report.
+        RecoveryAdvice ofAll = new RecoveryAdvice(answers);
+        recovery = ofAll.finerFormerMembers().isEmpty() ? new RecoveryAdvice(nodes) : ofAll;
         ring = inForce.map(RingRecord::version).orElse(0L);
         replicas = inForce.map(record -> record.ring().replicas(0).size()).orElse(0);
         int count = nodes.stream()
@@ -71,26 +84,21 @@ public final class ClusterReport {
                 .mapToInt(node -> Integer.parseInt(node.settings().getOrDefault("partitions", "0")))
                 .max()
                 .orElse(file.map(RingRecord::partitions).orElse(0));
-        partitions = IntStream.range(0, count).mapToObj(this::partition).toList();
+        Leaders leaders = new Leaders(nodes);
+        partitions = IntStream.range(0, clusters.isUndecided() ? 0 : count)
+                .mapToObj(number -> partition(number, leaders.of(number)))
+                .toList();
         moving = inForce.map(record -> moving(record.ring())).orElse(List.of());
         adviceForLostData =
                 inForce.map(record -> adviceForLostData(record.ring())).orElse("");
         adviceForFile = inForce.flatMap(record -> file.map(record::adviceFor)).orElse("");
     }
 
-    private Partition partition(int number) {
-        // Several nodes may report that they lead, because a deposed leader may not know yet that it has a successor.
-        // The leader is the node with the highest term.
-        Optional<NodeReport> found = nodes.stream()
-                .filter(node -> node.leads(number))
-                .max(Comparator.comparingLong(node -> term(node, number)));
-        if (found.isEmpty()) {
-            int leader = leaderElsewhere(number);
-            long term =
-                    nodes.stream().mapToLong(node -> term(node, number)).max().orElse(0);
-            return new Partition(number, leader, leader > 0, false, term, 0, 0, 0, 0, "", List.of());
+    private Partition partition(int number, Leaders.Leader found) {
+        if (found.report().isEmpty()) {
+            return new Partition(number, found.node(), found.exists(), false, found.term(), 0, 0, 0, 0, "", List.of());
         }
-        NodeReport leader = found.get();
+        NodeReport leader = found.report().get();
         List<Follower> followers = leader.followers(number).stream()
                 .map(id -> new Follower(
                         id,
@@ -103,33 +111,13 @@ public final class ClusterReport {
                 leader.id(),
                 isWritable(leader, followers),
                 isWhole(number, leader, followers),
-                term(leader, number),
+                found.term(),
                 leader.number(number, "last_index", 0),
                 leader.number(number, "commit_index", 0),
                 leader.number(number, "applied_index", 0),
                 leader.number(number, "election_millis", 0),
                 leader.text(number, "election_reason"),
                 followers);
-    }
-
-    /**
-     * Called if no node has reported that it leads the partition. Returns the leader that the followers report; 0 if
-     * there is none. If the followers report different leaders, the report with the highest term counts.
-     *
-     * <p>Also returns 0 if the command has asked the node that the followers report. This node has not reported that it
-     * leads, so it is down or has lost its leadership.
-     */
-    private int leaderElsewhere(int partition) {
-        return nodes.stream()
-                .filter(node -> node.number(partition, "leader", 0) > 0)
-                .max(Comparator.comparingLong(node -> term(node, partition)))
-                .map(node -> (int) node.number(partition, "leader", 0))
-                .filter(id -> nodes.stream().noneMatch(node -> node.id() == id))
-                .orElse(0);
-    }
-
-    private static long term(NodeReport node, int partition) {
-        return node.number(partition, "term", 0);
     }
 
     /**
@@ -208,11 +196,15 @@ public final class ClusterReport {
                                 && node.diskTrouble().isEmpty());
     }
 
-    /** Returns whether a partition has no leader, although no node is down and no quorum has lost its data. */
+    /**
+     * Returns whether a partition has no leader, although no node is down and no quorum has lost its data. Also returns true
+     * if it is unclear which cluster counts, because an election may decide that.
+     */
     boolean expectsLeader() {
-        return nodes.stream().allMatch(NodeReport::isUp)
-                && adviceForLostData.isEmpty()
-                && partitions.stream().anyMatch(partition -> partition.leader() == 0);
+        return clusters.isUndecided()
+                || (nodes.stream().allMatch(NodeReport::isUp)
+                        && adviceForLostData.isEmpty()
+                        && partitions.stream().anyMatch(partition -> partition.leader() == 0));
     }
 
     int partitions() {
@@ -265,7 +257,13 @@ public final class ClusterReport {
 
     /** @param fileName the configuration file, for commands that the report suggests */
     void print(PrintWriter out, Optional<Integer> only, String fileName) {
-        if (partitions.isEmpty()) {
+        if (clusters.isUndecided()) {
+            sides(out);
+            recovery.onFormerMembers().ifPresent(out::println);
+            out.println();
+            printNodes(out);
+            return;
+        } else if (partitions.isEmpty()) {
             out.println("None of these nodes answers. Check that these are the addresses for clients.\n");
             printNodes(out);
             return;
@@ -280,14 +278,20 @@ public final class ClusterReport {
         table.print(out);
     }
 
+    /** Says how many nodes are up, and names the nodes that have another cluster or other partitions. */
+    private void sides(PrintWriter out) {
+        out.println(nodes.stream().filter(NodeReport::isUp).count() + " of " + nodes.size() + " nodes are up");
+        clusters.advice(!recovery.finerFormerMembers().isEmpty()).forEach(out::println);
+        new RepartitionAdvice(answers).onMissed().ifPresent(out::println);
+    }
+
     private void summary(PrintWriter out, String fileName) {
-        long up = nodes.stream().filter(NodeReport::isUp).count();
-        out.println(up + " of " + nodes.size() + " nodes are up");
+        sides(out);
         RepartitionAdvice repartition = new RepartitionAdvice(nodes);
         if (recovery.finerFormerMembers().isEmpty()) {
             repartition.onUnfinished(fileName).ifPresent(out::println);
         }
-        repartition.onMissed().ifPresent(out::println);
+        repartition.onOutsiders().ifPresent(out::println);
         out.println(share(partitions, partition -> partition.leader() > 0, " have a leader"));
         if (partitions.stream().anyMatch(partition -> partition.leader() > 0 && !partition.writable())) {
             out.println(share(partitions, Partition::writable, " can be written"));
@@ -328,7 +332,7 @@ public final class ClusterReport {
             out.println(adviceForLostData);
         }
         if (ring == 0
-                && up > 0
+                && nodes.stream().anyMatch(NodeReport::isUp)
                 && nodes.stream().allMatch(node -> node.replicas().isEmpty())) {
             out.println("The nodes that answer are empty, and wait for their cluster. A new cluster begins when all its"
                     + " nodes are up. If the cluster has had data, first check that these nodes have their disks");
@@ -402,7 +406,7 @@ public final class ClusterReport {
     private boolean followsSilentNode(Partition partition) {
         int number = partition.partition();
         return nodes.stream()
-                .filter(node -> term(node, number) == partition.term()
+                .filter(node -> node.number(number, "term", 0) == partition.term()
                         && node.text(number, "standing").equals("voter"))
                 .map(node -> node.number(number, "leader", 0))
                 .anyMatch(leader -> leader > 0 && nodes.stream().anyMatch(node -> node.id() == leader && !node.isUp()));
@@ -439,7 +443,10 @@ public final class ClusterReport {
                 : lost.size() + " of " + partitions.size() + " partitions have NO MAJORITY WITH DATA: " + numbers(lost)
                         + ". Nodes " + withoutData
                         + " came back empty or with outdated data, or are new, so they must not vote."
-                        + " Start the missing nodes, or start these nodes with their newest data directories.";
+                        + " Start the missing nodes, or start these nodes with their newest data directories."
+                        + (nodes.stream().anyMatch(NodeReport::isReverted)
+                                ? " See " + Manual.REVERTED_NODES + "."
+                                : "");
     }
 
     /**
@@ -504,9 +511,13 @@ public final class ClusterReport {
         table.print(out);
     }
 
-    private static String state(NodeReport node) {
+    private String state(NodeReport node) {
         if (!node.isUp()) {
             return "down: " + node.problem().orElseThrow();
+        }
+        if (clusters.isUndecided() && node.clusterId().isPresent()) {
+            return "up, in the cluster with the id " + node.clusterId().get()
+                    + node.diskTrouble().map(trouble -> ", but " + trouble).orElse("");
         }
         if (node.isReplaced()) {
             return "up, but another process is node " + node.id() + " now: stop this process";

@@ -1,5 +1,6 @@
 package io.ringleader.cli.admin;
 
+import io.ringleader.cli.client.Leaders;
 import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RepartitionState;
@@ -19,7 +20,7 @@ import java.util.Set;
  * @param partitionKey the part of the key that has chosen the partition; empty if the whole key has
  * @param partitions how many partitions the cluster has
  * @param leader id of the leader; 0 if there is none
- * @param term the highest term that a replica has reported
+ * @param term the leader's term. Without a leader, the highest term that a replica has reported
  * @param notes a sentence for each other fact that the user should know
  */
 record KeyLocation(
@@ -50,13 +51,14 @@ record KeyLocation(
         replicas.silentStrangers()
                 .forEach(node -> notes.add(
                         node.address() + " does not answer: " + node.problem().orElseThrow()));
+        Leaders.Leader leader = replicas.leader();
         return new KeyLocation(
                 KeyText.of(key),
                 inBraces.filter(any -> ring.hasPartitionKeys()),
                 partition,
                 ring.partitions(),
-                replicas.leader(),
-                replicas.term(),
+                leader.node(),
+                leader.term(),
                 replicas.holders(),
                 notes);
     }

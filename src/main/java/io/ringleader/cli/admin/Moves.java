@@ -1,5 +1,6 @@
 package io.ringleader.cli.admin;
 
+import io.ringleader.cli.client.Leaders;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RingClient;
 import io.ringleader.config.RingRecord;
@@ -7,6 +8,7 @@ import io.ringleader.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -27,6 +29,7 @@ public record Moves(int partitions, List<Integer> unsettled, int learners, long 
         List<Integer> unsettled = new ArrayList<>();
         int learners = 0;
         long leftBytes = 0;
+        Leaders leaders = new Leaders(reports);
         List<Integer> silent = ring.nodes().stream()
                 .filter(id -> reports.stream().noneMatch(node -> node.id() == id && node.isUp()))
                 .toList();
@@ -41,10 +44,11 @@ public record Moves(int partitions, List<Integer> unsettled, int learners, long 
                     (standing.equals("voter") ? voters : others).add(node.id());
                     bytes = Math.max(bytes, node.number(partition, "bytes", 0));
                 }
-                if (node.leads(partition)) {
-                    known.add(node.id());
-                    known.addAll(node.followers(partition));
-                }
+            }
+            Optional<NodeReport> leader = leaders.of(partition).report();
+            if (leader.isPresent()) {
+                known.add(leader.get().id());
+                known.addAll(leader.get().followers(partition));
             }
             learners += others.size();
             Set<Integer> wanted = Set.copyOf(ring.replicas(partition));

@@ -1,9 +1,9 @@
 package io.ringleader.cli.admin;
 
+import io.ringleader.cli.client.Leaders;
 import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RepartitionState;
-import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
 import java.util.Comparator;
 import java.util.List;
@@ -55,35 +55,13 @@ final class PartitionReplicas {
         return NodeReport.silent(node.id(), node.address(), problem);
     }
 
-    /** Returns the highest term that a replica has reported. */
-    long term() {
-        return nodes.stream().mapToLong(this::termOf).max().orElse(0);
-    }
-
-    private long termOf(NodeReport node) {
-        return node.number(partition, "term", 0);
-    }
-
-    /**
-     * Returns the leader of the highest term; 0 if there is none. A node that was asked must say itself that it leads,
-     * because followers still name their leader for a while after it has died.
-     */
-    int leader() {
-        long term = term();
-        return nodes.stream()
-                .filter(node -> termOf(node) == term)
-                .map(node -> (int) node.number(partition, "leader", 0))
-                .filter(id -> id > 0)
-                .filter(id -> reportOf(id)
-                        .map(node -> node.leads(partition) && termOf(node) == term)
-                        .orElse(true))
-                .findFirst()
-                .orElse(0);
+    Leaders.Leader leader() {
+        return new Leaders(nodes).of(partition);
     }
 
     /** During a change of the ring, the replicas are not yet on the nodes that the ring wants. So this lists both. */
     List<Holder> holders() {
-        int leader = leader();
+        int leader = leader().node();
         Set<Integer> ids = new TreeSet<>(wanted);
         nodes.stream().filter(node -> node.hasReplica(partition)).forEach(node -> ids.add(node.id()));
         if (leader > 0) {
@@ -99,7 +77,7 @@ final class PartitionReplicas {
                 ring.nodes().stream().filter(node -> node.id() == id).findFirst();
         return new Holder(
                 id,
-                report.map(NodeReport::address).or(() -> member.map(PartitionReplicas::addressOf)),
+                report.map(NodeReport::address).or(() -> member.map(NodeReport::addressOf)),
                 member.flatMap(RingRecord.Member::zone),
                 report.map(node -> role(node, leader)).orElse(NOT_ASKED),
                 !wanted.contains(id),
@@ -121,25 +99,12 @@ final class PartitionReplicas {
 
     /** Returns the addresses of {@code --node} that do not answer, and that the ring does not have. */
     List<NodeReport> silentStrangers() {
-        return nodes.stream().filter(node -> !node.isUp() && idOf(node) == 0).toList();
+        return nodes.stream()
+                .filter(node -> !node.isUp() && node.idIn(ring) == 0)
+                .toList();
     }
 
     private Optional<NodeReport> reportOf(int id) {
-        return nodes.stream().filter(node -> idOf(node) == id).max(Comparator.comparing(NodeReport::isUp));
-    }
-
-    /** If an address of {@code --node} does not answer, only the ring tells which node it is. */
-    private int idOf(NodeReport node) {
-        return node.id() != 0
-                ? node.id()
-                : ring.nodes().stream()
-                        .filter(member -> addressOf(member).equals(node.address()))
-                        .map(RingRecord.Member::id)
-                        .findFirst()
-                        .orElse(0);
-    }
-
-    private static String addressOf(RingRecord.Member member) {
-        return new HostPort(member.clientHost(), member.client().port()).toString();
+        return nodes.stream().filter(node -> node.idIn(ring) == id).max(Comparator.comparing(NodeReport::isUp));
     }
 }

@@ -2,6 +2,7 @@ package io.ringleader.cli.admin;
 
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RepartitionState;
+import io.ringleader.cli.common.Manual;
 import io.ringleader.config.RingConfig;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +32,8 @@ record RecoveryAdvice(List<NodeReport> nodes) {
     List<Integer> finerFormerMembers() {
         return nodes.stream()
                 .filter(member -> witnesses()
-                        .anyMatch(node ->
-                                node.recovery().containsKey(FORMER_MEMBER + member.id()) && isFiner(member, node)))
+                        .anyMatch(node -> node.recovery().containsKey(FORMER_MEMBER + member.id())
+                                && RepartitionState.isAhead(member, node)))
                 .map(NodeReport::id)
                 .toList();
     }
@@ -44,28 +45,18 @@ record RecoveryAdvice(List<NodeReport> nodes) {
                     "EITHER SIDE MAY HAVE THE NEWER DATA: nodes " + finer + " have finished a repartition, and the"
                             + " other nodes have not. Either nodes " + finer
                             + " have missed a later recovery, or the other nodes"
-                            + " have missed the repartition and serve old data. Keep the directories of ALL nodes, and see"
-                            + " \"A node has missed a repartition\" in docs/rare-procedures.md");
+                            + " have missed the repartition and serve old data. Keep the directories of ALL nodes, and see "
+                            + Manual.REVERTED_NODES);
         }
         return Optional.of(formerMembers())
                 .filter(members -> !members.isEmpty())
                 .map(members -> "FORMER MEMBERS have missed the recovery, and may serve clients as a second cluster: "
-                        + String.join(", ", members) + ". Stop them, and keep their directories. To save their writes,"
-                        + " see \"Backups of directories\" in docs/disasters.md");
+                        + String.join(", ", members) + ". Stop them, keep their directories, and see "
+                        + Manual.REVERTED_NODES);
     }
 
-    /** Leaves out the nodes of 1.0.0 that are late with their switch, because they report the switched nodes as former members. */
     private Stream<NodeReport> witnesses() {
-        return nodes.stream()
-                .filter(node -> !node.version().equals("1.0.0")
-                        || RepartitionState.anyClosure(List.of(node)).isEmpty()
-                        || nodes.stream().noneMatch(other -> isFiner(other, node)));
-    }
-
-    private static boolean isFiner(NodeReport node, NodeReport than) {
-        return than.ring().isPresent()
-                && node.ring().isPresent()
-                && than.ring().get().isCoarserThan(node.ring().get().partitioning());
+        return nodes.stream().filter(node -> !RepartitionState.mayBlameSwitchedNodes(node, nodes));
     }
 
     String onLostMajority(long ringVersion, String fileName) {

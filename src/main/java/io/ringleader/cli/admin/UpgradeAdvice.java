@@ -1,9 +1,9 @@
 package io.ringleader.cli.admin;
 
 import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.common.Version;
 import io.ringleader.net.peer.ClusterVersion;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -15,13 +15,6 @@ import java.util.Optional;
  * @param lines the explanation for the operator
  */
 public record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
-    /** Compares the lengths first, so that 10 follows 9. */
-    private static final Comparator<String> LOWEST_FIRST =
-            Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
-    /** Compares releases number by number, so that 0.10.0 is between 0.9.0 and 1.0.0. */
-    private static final Comparator<String> OLDEST_FIRST =
-            (one, other) -> Arrays.compare(one.split("\\.", -1), other.split("\\.", -1), LOWEST_FIRST);
-
     /**
      * Returns a refusal if the cluster uses formats that this program cannot read. The releases of the nodes do not
      * matter: halfway through an upgrade, the new nodes still use the old formats, so the operator may go back.
@@ -66,7 +59,7 @@ public record UpgradeAdvice(boolean mayGoOn, List<String> lines) {
         // The oldest release comes last, because the way back to a release closes when all nodes run later releases.
         // Among equals, the node that leads least comes first, because then fewer partitions change their leader.
         ClusterFacts.Node next = old.stream()
-                .min(Comparator.comparing(ClusterFacts.Node::version, OLDEST_FIRST.reversed())
+                .min(Comparator.comparing(ClusterFacts.Node::version, Version.OLDEST_FIRST.reversed())
                         .thenComparingLong(ClusterFacts.Node::leads))
                 .orElseThrow();
         lines.add("You may upgrade one node now, for example node " + next.id() + ".");

@@ -2,8 +2,7 @@ package io.ringleader.cli.backup;
 
 import io.ringleader.backup.BackupWriter;
 import io.ringleader.backup.PartitionWriter;
-import io.ringleader.cli.admin.ClusterFacts;
-import io.ringleader.cli.admin.ClusterReport;
+import io.ringleader.cli.client.Leaders;
 import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeReport;
@@ -31,6 +30,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Makes a backup of a cluster while it serves clients. A list of keys is made in the same way, without the values.
@@ -261,14 +261,14 @@ public final class RunningCluster {
      */
     private List<Replica> replicas(Members.Found found, List<NodeReport> reports) {
         List<Replica> replicas = new ArrayList<>();
-        ClusterFacts cluster = new ClusterReport(reports, Optional.of(found.ring())).facts(Optional.empty());
-        for (ClusterFacts.Partition each : cluster.partitions()) {
-            int partition = each.partition();
+        Leaders leaders = new Leaders(reports);
+        for (int partition : IntStream.range(0, found.ring().partitions()).toArray()) {
+            int leader = leaders.of(partition).node();
             sources.put(partition, new ArrayDeque<>());
             found.nodes().stream()
                     .filter(node -> reports.stream()
                             .anyMatch(report -> report.id() == node.id() && report.hasReplica(partition)))
-                    .forEach(node -> replicas.add(new Replica(partition, node, node.id() == each.leader())));
+                    .forEach(node -> replicas.add(new Replica(partition, node, node.id() == leader)));
         }
         return replicas;
     }

@@ -54,7 +54,7 @@ public record Members(Optional<String> name, List<NodeTarget> given, Optional<St
     }
 
     /**
-     * Asks the given nodes for their statistics. A node that is silent because it has missed a repartition counts as down.
+     * Asks the given nodes for their statistics. A node that has missed a repartition counts as down if it is silent or empty.
      *
      * @throws CommandFailedException if they are not nodes of the one cluster that the user means
      */
@@ -63,7 +63,8 @@ public record Members(Optional<String> name, List<NodeTarget> given, Optional<St
         nameOf(answers);
         List<NodeReport> missed = RepartitionState.nodesThatMissed(answers);
         List<NodeReport> reports = answers.stream()
-                .map(node -> node.isReverted() && missed.contains(node)
+                .map(node -> missed.contains(node)
+                                && (node.isReverted() || node.replicas().isEmpty())
                         ? NodeReport.silent(node.id(), node.address(), RepartitionState.MISSED)
                         : node)
                 .toList();

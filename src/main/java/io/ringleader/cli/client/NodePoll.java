@@ -78,9 +78,12 @@ public final class NodePoll {
      * replica on a node that is down, does not count: it cannot get all its replicas in step.
      */
     public boolean awaitsVoter() {
-        return reports.stream()
-                .anyMatch(leader -> leader.replicas().stream()
-                        .anyMatch(partition -> leader.leads(partition) && awaitsVoter(leader, partition)));
+        Leaders leaders = new Leaders(reports);
+        return goals.keySet().stream()
+                .anyMatch(partition -> leaders.of(partition)
+                        .report()
+                        .filter(leader -> awaitsVoter(leader, partition))
+                        .isPresent());
     }
 
     private boolean awaitsVoter(NodeReport leader, int partition) {

@@ -2,6 +2,7 @@ package io.ringleader.cli.client;
 
 import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.FileSettings;
+import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Reason;
 import java.io.IOException;
@@ -102,6 +103,22 @@ public record NodeReport(
     /** Whether the node has no replicas and is not in the ring. */
     public boolean mayBeStopped() {
         return general("may_be_stopped", 0) > 0;
+    }
+
+    /** Returns the id of the node; 0 if unknown. If an address of {@code --node} does not answer, only the ring tells the id. */
+    public int idIn(RingRecord inForce) {
+        return id != 0
+                ? id
+                : inForce.nodes().stream()
+                        .filter(member -> addressOf(member).equals(address))
+                        .map(RingRecord.Member::id)
+                        .findFirst()
+                        .orElse(0);
+    }
+
+    /** Returns the address at which clients reach the member. */
+    public static String addressOf(RingRecord.Member member) {
+        return new HostPort(member.clientHost(), member.client().port()).toString();
     }
 
     public boolean isUp() {
@@ -260,6 +277,7 @@ public record NodeReport(
         return !text(partition, "role").isEmpty();
     }
 
+    /** Whether the replica claims to lead. {@link Leaders} decides whether the claim counts. */
     public boolean leads(int partition) {
         return text(partition, "role").equals("leader");
     }

@@ -1,6 +1,8 @@
 package io.ringleader.cli.client;
 
+import io.ringleader.cli.common.Version;
 import io.ringleader.config.ClusterRecord;
+import io.ringleader.config.RingRecord;
 import io.ringleader.recovery.Lineage;
 import io.ringleader.store.command.Closure;
 import java.util.HexFormat;
@@ -8,10 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Reads from the reports of the nodes how far a repartition has come. */
+/** Decides for all commands how far a repartition has come, and which side of it a node is on. */
 public final class RepartitionState {
     /** Why a command leaves out the {@link #nodesThatMissed}. */
     public static final String MISSED = "it has missed a repartition";
+
+    /** From this release on, a node that waits for its switch tells the switched nodes from former members. */
+    private static final String KNOWS_RELATIVES = "1.1.0";
 
     private RepartitionState() {}
 
@@ -49,47 +54,83 @@ public final class RepartitionState {
     }
 
     /**
-     * Returns the nodes behind that {@code repartition} cannot switch. Such a node has silenced its replicas, or has not noticed
-     * the repartition and serves. But if a serving node knows former members, it may have a later recovery, and rightly serve.
+     * Returns the nodes behind that {@code repartition} cannot switch. Such a node has silenced its replicas, is outside the ring, or
+     * has not noticed the repartition and serves. But if a serving node knows former members, it may have a later recovery, and
+     * rightly serve.
      */
     public static List<NodeReport> nodesThatMissed(List<NodeReport> nodes) {
         return nodesBehind(nodes).stream()
-                .filter(node -> node.isReverted() || (serves(node) && !node.knowsFormerMembers()))
+                .filter(node ->
+                        node.isReverted() || (serves(node) ? !node.knowsFormerMembers() : !isMember(node, nodes)))
                 .toList();
     }
 
     /** Returns the nodes behind that wait for their switch. */
     public static List<NodeReport> lateNodes(List<NodeReport> nodes) {
         return nodesBehind(nodes).stream()
-                .filter(node -> !node.isReverted() && !serves(node))
+                .filter(node -> !node.isReverted() && !serves(node) && isMember(node, nodes))
                 .toList();
     }
 
-    private static boolean serves(NodeReport node) {
-        return anyClosure(List.of(node)).isEmpty()
-                && IntStream.range(0, (int) node.setting("partitions"))
-                        .anyMatch(partition -> hasLeader(List.of(node), partition));
+    /** A repartition cuts and switches only the members of the ring, and no node that waits for its {@code apply}. */
+    private static boolean isMember(NodeReport behind, List<NodeReport> nodes) {
+        return behind.ring().orElseThrow().has(behind.id())
+                && nodes.stream()
+                        .filter(other -> precedes(behind, other))
+                        .anyMatch(other -> other.ring().orElseThrow().has(behind.id()));
     }
 
+    private static boolean serves(NodeReport node) {
+        Leaders leaders = new Leaders(List.of(node));
+        return anyClosure(List.of(node)).isEmpty()
+                && node.replicas().stream()
+                        .anyMatch(partition -> leaders.of(partition).isCaughtUp());
+    }
+
+    /**
+     * Returns whether {@code next} has finished a repartition that {@code old} has not. If both have the same partitions, only
+     * their ids and versions tell: a repartition that cannot switch partition keys on may leave the partitions as they are.
+     */
+    public static boolean isAhead(NodeReport next, NodeReport old) {
+        if (old.ring().isEmpty() || next.ring().isEmpty()) {
+            return false;
+        }
+        RingRecord before = old.ring().get();
+        RingRecord after = next.ring().get();
+        return after.descendsFrom(before) && (!before.descendsFrom(after) || isSuccessor(next, old));
+    }
+
+    /** Returns whether {@code next} is ahead, and nothing shows that {@code old} has gone its own way since. */
     private static boolean precedes(NodeReport old, NodeReport next) {
-        return old.ring().isPresent()
-                && next.ring().isPresent()
-                && clusterOf(old) != clusterOf(next)
-                && Lineage.areRelated(clusterOf(old), clusterOf(next))
-                && next.ring().get().descendsFrom(old.ring().get())
-                && next.ring().get().version() > old.ring().get().version();
+        return isAhead(next, old) && isSuccessor(next, old);
+    }
+
+    private static boolean isSuccessor(NodeReport next, NodeReport old) {
+        return clusterOf(old) != clusterOf(next)
+                && areRelated(old, next)
+                && next.ring().orElseThrow().version()
+                        > old.ring().orElseThrow().version();
+    }
+
+    /**
+     * Returns whether the node may take the switched nodes for former members, only because it is late with its own switch. A
+     * repartition forgets all recoveries, so the switched nodes seem to have missed one. Only the release of the node tells this
+     * mistake from a true report.
+     */
+    public static boolean mayBlameSwitchedNodes(NodeReport node, List<NodeReport> nodes) {
+        return Version.OLDEST_FIRST.compare(node.version(), KNOWS_RELATIVES) < 0
+                && anyClosure(List.of(node)).isPresent()
+                && nodes.stream().anyMatch(other -> isAhead(other, node));
+    }
+
+    /** Returns whether both nodes have one cluster, or repartitions have led from one cluster to the other cluster. */
+    public static boolean areRelated(NodeReport one, NodeReport other) {
+        return Lineage.areRelated(clusterOf(one), clusterOf(other));
     }
 
     /** Returns the id of the node's cluster; 0 if it is unknown. */
     public static long clusterOf(NodeReport node) {
         return node.clusterId().map(HexFormat::fromHexDigitsToLong).orElse(0L);
-    }
-
-    /** Returns whether a node knows a leader of the partition, and has caught up with it. */
-    public static boolean hasLeader(List<NodeReport> nodes, int partition) {
-        return nodes.stream()
-                .anyMatch(node -> node.number(partition, "leader", 0) > 0
-                        && node.text(partition, "caught_up").equals("true"));
     }
 
     /** Returns the repartition that has begun and is not finished on all these nodes. */

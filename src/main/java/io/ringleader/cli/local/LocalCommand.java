@@ -1,5 +1,6 @@
 package io.ringleader.cli.local;
 
+import io.ringleader.cli.client.Leaders;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.config.ClusterConfig;
@@ -167,8 +168,9 @@ public final class LocalCommand implements Callable<Integer> {
             return false;
         }
         int partitions = cluster.config().partitions();
+        Leaders leaders = new Leaders(reports);
         long led = IntStream.range(0, partitions)
-                .filter(partition -> reports.stream().anyMatch(report -> report.leads(partition)))
+                .filter(partition -> leaders.of(partition).report().isPresent())
                 .count();
         return led >= (running.size() < nodes.size() ? 1 : partitions)
                 && reports.stream()

@@ -2,6 +2,7 @@ package io.ringleader.cli.recover;
 
 import io.ringleader.cli.client.Outside;
 import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.Manual;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
@@ -51,7 +52,10 @@ public final class RecoverCommand extends Subcommand {
         if (!plan.absentNodes().isEmpty()) {
             String directory = plan.needsEmptyDirectories() ? "an empty directory" : "any directory";
             out().println("Start nodes " + plan.absentNodes() + ", with " + directory
-                    + ", or remove them from the ring.");
+                    + ", or remove them from the ring."
+                    + (plan.needsEmptyDirectories()
+                            ? " Move their old directories away, and see " + Manual.REVERTED_NODES + "."
+                            : ""));
         }
         return ExitCode.OK;
     }

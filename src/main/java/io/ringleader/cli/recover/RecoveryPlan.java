@@ -2,6 +2,7 @@ package io.ringleader.cli.recover;
 
 import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.Manual;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.cli.recover.Survivor.Replica;
 import io.ringleader.cli.recover.Survivor.State;
@@ -242,7 +243,8 @@ public final class RecoveryPlan {
         out.println("Lost writes may have been acknowledged. A transaction may be left with only some of its writes.");
         for (Map.Entry<Integer, String> node : absent.entrySet()) {
             String advice = node.getValue().equals(RepartitionState.MISSED)
-                    ? "Stop it, keep its directory, and start it with an empty directory."
+                    ? "Stop it, move its directory away, and start it with an empty directory. See "
+                            + Manual.REVERTED_NODES + "."
                     : "If it still has its data, start it first. Otherwise it "
                             + (separates() ? "needs an empty directory" : "gives up all its replicas")
                             + " when it returns.";

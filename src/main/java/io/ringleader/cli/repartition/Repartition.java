@@ -1,5 +1,6 @@
 package io.ringleader.cli.repartition;
 
+import io.ringleader.cli.client.Leaders;
 import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.client.NodeReport;
@@ -271,10 +272,11 @@ public final class Repartition {
     }
 
     private static Optional<String> leaderless(List<NodeReport> switched) {
+        Leaders leaders = new Leaders(switched);
         return IntStream.range(
                         0,
                         NodeReport.ringOf(switched).map(RingRecord::partitions).orElse(1))
-                .filter(partition -> !RepartitionState.hasLeader(switched, partition))
+                .filter(partition -> !leaders.of(partition).isCaughtUp())
                 .mapToObj(partition -> "the new partition " + partition + " has no leader. See \"ringleader status\"")
                 .findFirst();
     }

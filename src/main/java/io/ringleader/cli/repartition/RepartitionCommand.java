@@ -2,6 +2,7 @@ package io.ringleader.cli.repartition;
 
 import io.ringleader.cli.client.ClusterOption;
 import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.Manual;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.RingRecord;
@@ -114,9 +115,9 @@ public final class RepartitionCommand extends Subcommand {
         Set<Integer> absent = new TreeSet<>(without);
         absent.addAll(outcome.missed());
         if (!absent.isEmpty()) {
-            out().println(
-                            "Nodes " + absent
-                                    + " lack the new partitions. Start them with empty directories and the new lines, or remove them from the ring.");
+            out().println("Nodes " + absent
+                    + " lack the new partitions. Move their directories away, and start them with the new lines. Or remove them from the ring. See "
+                    + Manual.REVERTED_NODES + ".");
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.ringleader.cli.repartition;
 
+import io.ringleader.cli.client.Leaders;
 import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.config.RingRecord;
 import io.ringleader.net.peer.Feature;
-import io.ringleader.recovery.Lineage;
 import io.ringleader.ring.Ring;
 import io.ringleader.store.command.Closure;
 import java.util.ArrayList;
@@ -116,9 +116,11 @@ public record RepartitionPlan(List<NodeReport> reports, Set<Integer> without, Cl
             return Optional.empty();
         }
         Ring ring = ring().ring();
+        Leaders leaders = new Leaders(reports);
         return IntStream.range(0, ring.partitions())
                 .boxed()
-                .flatMap(partition -> obstacle(partition, ring.replicas(partition), poll).stream())
+                .flatMap(partition ->
+                        obstacle(partition, ring.replicas(partition), leaders.of(partition), poll).stream())
                 .findFirst();
     }
 
@@ -130,8 +132,7 @@ public record RepartitionPlan(List<NodeReport> reports, Set<Integer> without, Cl
             return Optional.of("has not joined the cluster. Read its log, or add --without " + node.id());
         } else if (!Feature.REPARTITIONS.isIn((int) node.setting("cluster_version"))) {
             return Optional.of("runs a release before 1.0.0, or knows such a node. Upgrade all nodes first");
-        } else if (reports.get(0).clusterId().isPresent()
-                && !Lineage.areRelated(RepartitionState.clusterOf(node), RepartitionState.clusterOf(reports.get(0)))) {
+        } else if (reports.get(0).clusterId().isPresent() && !RepartitionState.areRelated(node, reports.get(0))) {
             return Optional.of(
                     "and node " + reports.get(0).id() + " belong to different clusters. Correct the addresses");
         } else if (ring().nodes().size() > 1 && "1".equals(node.recovery().get("acts_as_copy"))) {
@@ -141,13 +142,11 @@ public record RepartitionPlan(List<NodeReport> reports, Set<Integer> without, Cl
         return node.canWrite() ? Optional.empty() : node.diskTrouble().map(trouble -> "cannot write: " + trouble);
     }
 
-    private Optional<String> obstacle(int partition, List<Integer> assigned, NodePoll poll) {
-        Optional<NodeReport> leader =
-                reports.stream().filter(node -> node.leads(partition)).findFirst();
-        if (!RepartitionState.hasLeader(reports, partition)) {
+    private Optional<String> obstacle(int partition, List<Integer> assigned, Leaders.Leader leader, NodePoll poll) {
+        if (!leader.isCaughtUp()) {
             return Optional.of("partition " + partition + " has no leader. See \"ringleader status\"");
         }
-        boolean isInPlace = leader.stream()
+        boolean isInPlace = leader.report().stream()
                         .allMatch(
                                 node -> assigned.contains(node.id()) && assigned.containsAll(node.followers(partition)))
                 && reports.stream()

@@ -290,6 +290,29 @@ class ClusterReportTest {
     }
 
     @Test
+    void aLeaderIsNotHealthyBesideTwoReplicasOfALaterTerm() {
+        NodeReport[] nodes = {leaderOfThree(), node(2, "candidate", 0, 8), node(3, "follower", 0, 8)};
+
+        assertThat(isWell(nodes)).isFalse();
+        assertThat(print(nodes)).contains("0 of 1 partitions have a leader");
+    }
+
+    @Test
+    void aLeaderWithAQuorumStaysBesideACandidateOfALaterTerm() {
+        assertThat(print(leaderOfThree(), second, node(3, "candidate", 0, 8)))
+                .contains("1 of 1 partitions have a leader")
+                .containsPattern("\n +0 +1 +7 ");
+    }
+
+    @Test
+    void aRevertedReplicaDoesNotLeadInAnyTerm() {
+        NodeReport reverted = node(3, "leader", 3, 9);
+        reverted.raft().put("0:reverted", "true");
+
+        assertThat(print(leaderOfThree(), second, reverted)).containsPattern("\n +0 +1 +7 ");
+    }
+
+    @Test
     void aFullOrHangingDiskIsReported() {
         Map<String, String> full = Map.of("disk_full", "1", "disk_usable_bytes", "5000000");
         Map<String, String> hangs = Map.of("disk_hangs_millis", "1700");

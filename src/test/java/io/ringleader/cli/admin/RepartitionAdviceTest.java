@@ -1,6 +1,7 @@
 package io.ringleader.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
@@ -9,6 +10,7 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.node.repartition.StockedCluster;
+import io.ringleader.store.command.Closure;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What {@code status} says about real nodes during and after a repartition. */
@@ -55,15 +58,14 @@ class RepartitionAdviceTest {
         assertThat(status(false)).contains("nodes [1] serve nothing", COMMAND).doesNotContain("before-ring", "recover");
     }
 
-    /** After a recovery, a late node of release 1.0.0 reports the switched nodes as former members. */
-    @Test
-    void aLateNodeOfAnOlderReleaseGetsTheCommandThatFinishes() throws InterruptedException {
+    /** Returns the reports of a cluster whose node 1 is closed, runs this release, and calls the switched node 2 a former member. */
+    private List<NodeReport> withClosedWitness(String release) throws InterruptedException {
         cluster.repartitionUntil(StockedCluster.SWITCH);
         cluster.repartition(1);
         List<NodeReport> nodes = new ArrayList<>(askNodes());
         NodeReport late = nodes.get(0);
         Map<String, String> settings = new TreeMap<>(late.settings());
-        settings.put("release", "1.0.0");
+        settings.put("release", release);
         nodes.set(
                 0,
                 new NodeReport(
@@ -77,7 +79,69 @@ class RepartitionAdviceTest {
                         late.shared(),
                         late.file(),
                         Map.of("former_member_2", cluster.member(2).peer().toString())));
-        assertThat(status(nodes, false)).contains(COMMAND).doesNotContain("EITHER SIDE", "FORMER MEMBERS");
+        return nodes;
+    }
+
+    /** After a recovery, a late node of release 1.0.0 reports the switched nodes as former members. */
+    @Test
+    void aLateNodeOfAnOlderReleaseGetsTheCommandThatFinishes() throws InterruptedException {
+        assertThat(status(withClosedWitness("1.0.0"), false))
+                .contains(COMMAND)
+                .doesNotContain("EITHER SIDE", "FORMER MEMBERS");
+    }
+
+    @Test
+    void aClosedNodeOfALaterReleaseIsBelieved() throws InterruptedException {
+        assertThat(status(withClosedWitness("1.1.0"), false))
+                .contains("EITHER SIDE")
+                .doesNotContain(COMMAND);
+    }
+
+    private RingRecord withNodeFour(RingRecord ring) {
+        return ring.withVersion(ring.version() + 1)
+                .withNodes(3, Stream.of(1, 2, 3, 4).map(cluster::member).toList());
+    }
+
+    private List<NodeReport> askFourNodes() throws InterruptedException {
+        cluster.runMillis(2_000);
+        return NodeTarget.ask(
+                NodeTarget.of(withNodeFour(file), new Terminal(cluster, 60_000)), Optional.empty(), 2_000);
+    }
+
+    private void repartitionBeforeNodeFourIsAdded() throws InterruptedException {
+        cluster.use(4, cluster.file(withNodeFour(file)));
+        cluster.start(4);
+        cluster.runMillis(3_000);
+        cluster.repartition();
+    }
+
+    @Test
+    void aNodeThatWaitedForItsApplyIsNamedAndGetsNoRepartition() throws InterruptedException {
+        repartitionBeforeNodeFourIsAdded();
+        assertThat(status(askFourNodes(), false))
+                .contains("Nodes [4] are OUTSIDE THE REPARTITIONED CLUSTER", "move their directories away")
+                .doesNotContain("UNFINISHED", "ringleader repartition", "recover");
+    }
+
+    @Test
+    void aNodeThatWaitedForItsApplyJoinsWithAnEmptyDirectory() throws InterruptedException {
+        repartitionBeforeNodeFourIsAdded();
+        RingRecord next = withNodeFour(cluster.ring());
+        cluster.configure(4, cluster.file(next));
+        cluster.restartEmpty(4);
+        cluster.apply(next);
+        cluster.awaitPlacement();
+        assertThat(status(askFourNodes(), true)).contains("4 of 4 nodes are up");
+    }
+
+    @Test
+    void aNodeOutsideTheRingDoesNotHideTheNextRepartition() throws InterruptedException {
+        repartitionBeforeNodeFourIsAdded();
+        cluster.before(StockedCluster.CUT, () -> {
+            throw new Terminal.Killed();
+        });
+        assertThatThrownBy(() -> cluster.repartition(new Closure(16, false))).isInstanceOf(Terminal.Killed.class);
+        assertThat(status(askFourNodes(), false)).contains("clients get errors", "--partitions 16", "Nodes [4]");
     }
 
     @Test

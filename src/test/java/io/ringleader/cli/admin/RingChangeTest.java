@@ -28,6 +28,7 @@ class RingChangeTest {
         for (int partition = 0; partition < 4 && id <= 3; partition++) {
             raft.put(partition + ":bytes", Long.toString(GIB));
             raft.put(partition + ":leader", "1");
+            raft.put(partition + ":role", id == 1 ? "leader" : "follower");
         }
         return new NodeReport(
                 id,
@@ -127,7 +128,7 @@ class RingChangeTest {
     @Test
     void theFirstRingStaysUntilAllPartitionsHaveALeader() {
         NodeReport one = node(1, 0);
-        one.raft().put("2:leader", "0");
+        one.raft().putAll(Map.of("2:leader", "0", "2:role", "follower"));
         assertThat(problems(ring(2, 4, 2), one, NodeReport.silent(2, "", ""), NodeReport.silent(3, "", "")))
                 .singleElement()
                 .asString()
