@@ -18,7 +18,8 @@ import java.util.TreeMap;
 
 /**
  * Supervises the proxies of a run, and restarts each proxy that exits. Requires that no incarnation is lent twice, and
- * that each exit has a cause.
+ * that each exit has a cause: a disaster, a repartition, a takeover of the proxy's id, or too many records of aborted
+ * transactions, one of which came from this proxy.
  *
  * <p>A <i>server</i> is a node or a proxy. Proxies have the numbers from 101, whatever ids they borrow.
  */

@@ -183,8 +183,8 @@ public final class Jepsen {
         Verdicts verdicts = new Verdicts(results);
         printSummary(verdicts);
         if (settings.writes()) {
-            ManualPage.write(
-                    Path.of("docs/jepsen.md"), "jepsen", forTheManual(verdicts) + verdicts.table() + notDone());
+            Files.createDirectories(DIRECTORY);
+            Files.writeString(DIRECTORY.resolve("summary.md"), summary(verdicts) + verdicts.table() + notDone());
         }
         return verdicts.exitCode();
     }
@@ -195,7 +195,7 @@ public final class Jepsen {
                 : "\nThe machine could not do these runs: " + String.join(", ", unavailable.keySet()) + ".\n";
     }
 
-    private String forTheManual(Verdicts verdicts) throws IOException {
+    private String summary(Verdicts verdicts) throws IOException {
         String command = "make jepsen MINUTES=" + settings.time().toMinutes()
                 + option("WORKLOAD", settings.workloads().pattern(), ".*")
                 + option("NEMESIS", settings.nemeses().pattern(), ".*")

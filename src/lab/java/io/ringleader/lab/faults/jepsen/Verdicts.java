@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** The verdicts of all runs of one command, for the manual and for the exit code. */
+/** The verdicts of all runs of one command, for the summary and for the exit code. */
 record Verdicts(List<Result> results) {
     private static final String HEAD = """
 

@@ -14,7 +14,7 @@ import java.util.Random;
 /**
  * A <i>bystander</i> has its own connection and its own keys. Its <i>neighbours</i> use the same gateway and the same
  * partitions, but hold or await the locks of {@link HotKeys}. The plain commands of a bystander must not wait for these
- * locks. All nodes must be healthy, and an object runs only once.
+ * locks: each must succeed within nine round trips plus 100 ms. All nodes must be healthy, and an object runs only once.
  */
 public final class Bystanders extends PausingClients<SimCluster> {
     /** The keys of {@link HotKeys} have lower numbers. */
