@@ -12,8 +12,8 @@ import java.util.Set;
 
 /**
  * A command about the server and not about a key. Some commands of memcached have no meaning here, because this server
- * evicts nothing. Such a command gets an error that says why, because an operator would take an OK as a sign that
- * something has changed.
+ * has neither slabs nor memcached's lists for eviction. Such a command gets an error that says why, because an operator
+ * would take an OK as a sign that something has changed.
  */
 public sealed interface Administration {
     /** A command whose reply is this fixed line. The array must not be changed. */

@@ -49,7 +49,7 @@ public final class MachineClock implements Clock {
 
     private boolean asleep;
     private long asleepSinceNanos;
-    /** A node counts at most 3 s of each jump, see docs/architecture.md. This is the sum of these limits. */
+    /** A node counts at most 3 s of each jump, see docs/guarantees.md. This is the sum of these limits. */
     long jumpedMillis;
 
     private long offsetMillis;

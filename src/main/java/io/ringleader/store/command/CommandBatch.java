@@ -3,24 +3,8 @@ package io.ringleader.store.command;
 import java.util.Arrays;
 
 /**
- * The layout of a batch of commands for one partition, which is also the payload of a Raft entry. Big-endian:
- *
- * <pre>
- *  0  u8   version (1 or 2)
- *  1  i64  timeMillis          stamped by the leader: the time of the partition. Before the leader stamps it, this
- *                              is the wall clock of the node that sends the batch
- *  9  i64  partitionMaxBytes   stamped by the leader: memory limit of the partition
- * 17  i32  itemMaxBytes        stamped by the leader: greatest size of a value
- * 21  u8   rules               stamped by the leader: see {@link #RULES}
- * 22  i32  channelId           the channel of the node that sends the batch, see {@code DuplicateTable};
- *                              0 = the leader has made the batch: a {@link #tick}, a {@link #casGap}, or only
- *                              {@link Op#EVICT}
- * 26  i64  incarnation         grows with every start of that node
- * 34  i64  sequence            number of the batch, see {@code DuplicateTable}
- * 42  i32  commandCount
- * 46  i64  mostFreeBytes       only in version 2, stamped by the leader: see {@link #mostFreeBytes}
- *     commands, see {@link CommandWriter}
- * </pre>
+ * A batch of commands for one partition, which is also the payload of a Raft entry. "Command batch" in docs/formats.md
+ * describes the header, and {@link CommandWriter} writes the commands. The leader stamps the time and the limits.
  *
  * <p>The limits are part of the entry, because all replicas must make the same decisions, even if their configurations
  * differ.
