@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Draws the picture of "Consistent hashing" in docs/architecture.md and the README from real rings. */
@@ -18,7 +19,9 @@ class RingPictureTest {
     private static final int PARTITIONS = 6;
     private static final int REPLICAS = 3;
     private static final int TOKENS = 2;
-    private static final double LOAD_FACTOR = 1.1;
+    /** With the default of 1.1, so few partitions would need {@code Placement.makeRoom}, which a reader cannot follow. */
+    private static final double LOAD_FACTOR = 1.3;
+
     private static final int RADIUS = 126;
     private static final List<String> COLOURS = List.of("#1f6fb2", "#2b7d4b", "#7a4fb0", "#59636e", "#c8450c");
 
@@ -41,7 +44,9 @@ class RingPictureTest {
             drawText(535, row(partition), "P" + partition);
         }
         drawText(680, row(-2), "the replicas of each partition, leader first");
-        drawText(690, row(PARTITIONS) + 22, "Partitions skip a node that is at this limit.");
+        drawText(690, row(PARTITIONS) + 22, "So P5 now skips node 1, which is full.");
+        assertThat(walk(after, 5).stream().map(Token::node)).contains(1);
+        assertThat(after.replicas(5)).doesNotContain(1);
         drawReplicas(615, "four nodes", ring(1, 2, 3, 4));
         drawReplicas(770, "node 5 has joined", after);
         add("</svg>");
@@ -86,7 +91,7 @@ class RingPictureTest {
             }
         }
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            Point end = drawSpoke(Placement.partitionPosition(partition), -26);
+            Point end = drawSpoke(Placement.partitionPosition(partition), -30);
             drawDisc(end.x(), end.y(), partition == ofKey ? HIGHLIGHT : "#eee");
             drawText(end.x(), end.y(), "P" + partition);
             if (partition == ofKey) {
@@ -154,13 +159,15 @@ class RingPictureTest {
         return 210 + 40 * partition;
     }
 
-    /** Returns the place for the label. The spoke is twice as long if another label is in the way. */
+    /** Returns the place for the label. The spoke leans to the nearer side if another label is in the way. */
     private Point drawSpoke(long position, int length) {
         Point from = Point.at(position, RADIUS);
-        Point near = Point.at(position, RADIUS + length);
-        boolean isTaken =
-                labels.stream().anyMatch(label -> Math.hypot(label.x() - near.x(), label.y() - near.y()) < 18);
-        Point to = isTaken ? Point.at(position, RADIUS + 2 * length) : near;
+        Point to = LongStream.iterate(0, lean -> lean > 0 ? -lean : (1L << 54) - lean)
+                .mapToObj(lean -> Point.at(position + lean, RADIUS + length))
+                .filter(place -> labels.stream()
+                        .allMatch(label -> Math.hypot(label.x() - place.x(), label.y() - place.y()) >= 27))
+                .findFirst()
+                .orElseThrow();
         labels.add(to);
         spokes.append("M" + from + "L" + to);
         return to;
