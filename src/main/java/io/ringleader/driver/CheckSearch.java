@@ -40,7 +40,7 @@ final class CheckSearch {
 
     void run() {
         long pauseEndNanos = System.nanoTime();
-        for (int seed = 0; seed < SEEDS && isWorthTrying(CheckRule.DETERMINISM); seed++) {
+        for (int seed = 0; seed < DELAYED_SEEDS || (seed < SEEDS && isWorthTrying(CheckRule.DETERMINISM)); seed++) {
             // With small seeds, the first numbers of a Random are nearly equal.
             Random random = new Random(new SplittableRandom(seed).nextLong());
             List<CheckStep> calls = record(seed, random);
@@ -93,11 +93,10 @@ final class CheckSearch {
             }
         }
         CheckReplay replay = replay(seed, recorder.calls);
-        CheckFailure failure = replay.playAtB();
-        if (failure == null && thrown != null) { // otherwise the machine's mistake explains why the script has failed
+        keep(replay.playAtB());
+        if (thrown != null && simplest == null) { // otherwise the machine's mistake may explain the script's failure
             throw replay.failureOfScript(thrown).toError();
         }
-        keep(failure);
         return recorder.calls;
     }
 
