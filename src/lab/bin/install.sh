@@ -18,6 +18,8 @@ for name; do
         dalli) ruby -rdalli -e '' 2>/dev/null || packages+=(ruby ruby-dalli) ;;
         phpcs) has phpcs || packages+=(php-codesniffer) ;;
         cc) { has cc && [[ -e /usr/include/stdio.h ]]; } || packages+=(gcc libc6-dev) ;;
+        nft) has nft || packages+=(nftables) ;;
+        cni) [[ -x /usr/lib/cni/bridge ]] || packages+=(containernetworking-plugins) ;;
         etcd) has etcd || packages+=(etcd-server) ;;
         qemu) has qemu-system-x86_64 || packages+=(qemu-system-x86) ;;
         e2fsprogs) has /sbin/debugfs || packages+=(e2fsprogs) ;;

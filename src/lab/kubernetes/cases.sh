@@ -46,7 +46,9 @@ has_counted() { [[ $(counted "$1" "${3:-}" | tail -n "$2" | grep -c ' ok ') == "
 no_error() { within 400 has_counted "$EPOCHSECONDS" 20 && ! counted "$began" | grep -v ' ok '; }
 is_refused() { deliver "$1" && within 400 logged "Refused: .*$2"; }
 job() { kubectl wait job "$1" --for condition=complete --timeout 400s; }
-kill_process() { kill "-${2:-KILL}" "$(sed -zn 3p "exec/$1" | tr -d '\0')"; } # NAMESPACE.POD [SIGNAL]
+kill_process() { kill "-${2:-KILL}" "$(pid_of "$1")"; } # NAMESPACE.POD [SIGNAL]
+node_restarts() { of_pods 'status.containerStatuses[0].restartCount'; }
+other_machine() { machines -l $nodes | grep -v -m 1 "$(machines -n web shop)"; } # no Deployment would replace the application's pod
 printed() { # TEXT [NAMESPACE]: runs the first block of commands in the manual that has this text
     local block
     block=$(awk -v RS= -v text="$1" '/^    / && index($0, text) { print; exit }' docs/kubernetes{,-reference}.md)
@@ -72,7 +74,7 @@ spec:
       securityContext: { runAsNonRoot: true, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: $2
-          image: shop
+          image: shop:1
           env: [{ name: LOGIN, value: "$login" }]
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
 $sidecar
@@ -86,10 +88,23 @@ end_of_outage() { # excuses the errors so far, but no wrong count
 }
 # shellcheck source=src/lab/kubernetes/installations.sh
 source "$here/installations.sh"
-# shellcheck source=src/lab/kubernetes/kubectl.sh
-source "$here/kubectl.sh"
 # shellcheck source=src/lab/kubernetes/plain-manifest.sh
 source "$here/plain-manifest.sh"
+if [[ $KUBELETS == real ]]; then
+    # shellcheck source=src/lab/kubernetes/real/cases.sh
+    source "$here/real/cases.sh"
+    sizes=,resources.requests.cpu=100m,resources.limits.memory=256Mi # each kubelet offers only the processors of the host
+    cases=(install ask-why deleted-pod pending-pod hung-node power-loss five three slow-load other-user backup restore last-release)
+else
+    # shellcheck source=src/lab/kubernetes/kubectl.sh
+    source "$here/kubectl.sh"
+    sizes=
+    cases=(install every-value ask-why drain pending-pod same refusals more-partitions slow-load interrupted-repartition five machine-dies
+        three rollback rollback-down second-thoughts setting broken-rollout restart-in-stuck-rollout larger-disks new-user other-user
+        change-while-down old-image lost-disk backup restore reinstall large-values two-in-one-zone cancel all-in-one-zone ipv6 ipv6-first
+        dependency former-release last-release former-dependency lost-in-repartition lost-majority plain-install plain-five plain-three
+        plain-rollout)
+fi
 
 case_install() {
     kubectl create namespace db
@@ -98,7 +113,7 @@ case_install() {
     printed 'create secret'
     users ann:apple
     [[ -z ${TRUST:-} ]] || echo sidecar.trustLocalClients=true >>values
-    change image.tag=this,usersSecret=users,backup.claim=backups,networkPolicy.enabled=true
+    change "image.tag=this,usersSecret=users,backup.claim=backups,networkPolicy.enabled=true$sizes"
     has 3
     [[ $(logged Done) != *majority* ]]
     notes | application web shop
@@ -109,13 +124,26 @@ case_every_value() { # the API server does not know the ServiceMonitor
 }
 reports_health() { [[ $(printed 'logs deployment') == *'Done: Ring'*'16 of 16 partitions have all replicas in step'* ]]; }
 case_ask_why() { within 60 reports_health; }
-case_drain() { # the application has no Deployment that would replace its pod, so its machine stays
-    machine=$(machines -l $nodes | grep -v -m 1 "$(machines -n web shop)")
+case_drain() {
+    machine=$(other_machine)
     printed 'kubectl drain'
     [[ $(machines -l $nodes) != *"$machine"* ]]
     kubectl uncordon "$machine"
     printed 'delete pod --force'
     settle
+    within 400 in_step
+}
+case_pending_pod() { # DNS does not know the name of the pod, and the sidecar sends at most five queries a second
+    machine=$(machines cache-2) sidecar=$(kubectl -n web get pod shop -o 'jsonpath={.status.podIP}')
+    kubectl cordon "$machine"
+    kubectl delete pod cache-2
+    sleep $((DNS_SECONDS + 10)) # the sidecar's search behind the Service slows down
+    since=$EPOCHSECONDS before=$(grep -cFw "$sidecar" "$LOGS/dns")
+    sleep 30
+    queries=$(($(grep -cFw "$sidecar" "$LOGS/dns") - before)) seconds=$((EPOCHSECONDS - since))
+    echo "The sidecar has sent $queries queries in $seconds s."
+    ((queries > 0 && queries <= 5 * seconds))
+    kubectl uncordon "$machine"
     within 400 in_step
 }
 case_same() {
@@ -141,6 +169,19 @@ case_more_partitions() {
     ring | grep '^partitions = 32'
     [[ $(of_pods metadata.uid) == "$before" ]]
     is_refused partitions=16,allowOutage=true 'can only be multiplied'
+}
+case_slow_load() { # the disk of one node needs longer for the load than the liveness probe would wait
+    before=$(node_restarts)
+    strace --follow-forks --attach "$(pid_of db.cache-0)" --trace-path /var/lib/ringleader/data/lock --trace openat \
+        --inject openat:delay_enter=80s &>"$LOGS/strace" &
+    within 30 grep attached "$LOGS/strace"
+    deliver partitions=64,allowOutage=true --wait
+    echo partitions=64 >>values
+    [[ $(node_restarts) == "$before" ]] || { echo "A node was killed. The restarts were $before, and are $(node_restarts)." && return 1; }
+    kill $!
+    grep DELAYED "$LOGS/strace"
+    end_of_outage
+    ring | grep '^partitions = 64'
 }
 case_interrupted_repartition() { # the controller and a node die in the outage, and the next values have a mistake
     echo settings.cluster.partition_keys=true >>values
@@ -215,6 +256,10 @@ case_new_user() {
     change podAnnotations.users=third
     [[ $(restart_counts) == "$before" ]]
 }
+case_other_user() { # the files of the nodes are private, and belong to the former user
+    change podSecurityContext.runAsUser=2000
+    [[ $(in_pod db.cache-0 id -u) == 2000 ]]
+}
 case_large_values() {
     notes | grep 'limits: { memory: 256Mi }'
     change settings.limits.item_max_bytes=4194304
@@ -243,6 +288,7 @@ case_old_image() {
     [[ $(identity) == "$before" ]]
 }
 case_lost_disk() {
+    printed ReclaimPolicy
     printed 'delete pvc data-cache-1'
     within 400 in_step
 }
@@ -253,9 +299,9 @@ case_backup() {
     job now
 }
 case_restore() { # into a second release, which has only one machine, and no right to read zones
-    machine=$(machines -l job-name=now) backup=$(echo disks/*/cache.db.*.backup)
+    machine=$(machines -l job-name=now) backup=$(echo disks/*/cache.db.*.backup) image=$(grep -o 'image.tag=[^,]*' values | tail -n 1)
     helm install second "$chart" --wait --timeout 900s \
-        --set "image.tag=next,backup.claim=backups,controller.readZones=false,nodeSelector.kubernetes\.io/hostname=$machine"
+        --set "$image,backup.claim=backups,controller.readZones=false,nodeSelector.kubernetes\.io/hostname=$machine$sizes"
     logged "$machine.*One machine holds a majority"
     [[ $backup == *.Mon.backup ]] || ln "$backup" "${backup%/*}/cache.db.Mon.backup"
     printed 'create job restore'
@@ -271,10 +317,10 @@ case_reinstall() { # the application gets errors meanwhile, but its counters sta
     end_of_outage
 }
 
-(($#)) || set -- install every-value ask-why drain same refusals more-partitions interrupted-repartition five machine-dies three rollback \
-    rollback-down second-thoughts setting broken-rollout restart-in-stuck-rollout larger-disks new-user change-while-down old-image lost-disk \
-    backup restore reinstall large-values two-in-one-zone cancel all-in-one-zone ipv6 ipv6-first dependency former-release former-dependency \
-    lost-in-repartition lost-majority plain-install plain-five plain-three plain-rollout
+(($#)) || set -- "${cases[@]}"
+for name; do
+    [[ " ${cases[*]} " == *" $name "* ]] || { echo "There is no case $name with these kubelets. The cases are: ${cases[*]}" >&2 && exit 2; }
+done
 touch "$LOGS"/{db.controller,web.shop}
 for name; do
     began=$EPOCHSECONDS first_line=$(($(wc -l <"$LOGS/db.controller") + 1))

@@ -3,14 +3,17 @@
 # ringleader:next stands for the next release: it has a higher version of the protocol, so the way back closes after an upgrade.
 set -euo pipefail
 images=$1
-install -D src/lab/kubernetes/shop.py "$images/shop/bin/shop"
+install -D src/lab/kubernetes/shop.py "$images/shop-1/bin/shop"
 cp -r target/package/ringleader-*/ "$images/ringleader-this"
 "$images/ringleader-this/runtime/bin/java" -Xshare:dump >/dev/null # with this archive of classes, Java starts faster
 cp -a "$images/ringleader-this" "$images/ringleader-next"
-cp -a "$images/ringleader-this" "$images/ringleader-0.10.0"
-cp target/releases/91191aaa.jar "$images/ringleader-0.10.0/lib/ringleader.jar"
-git archive 91191aaa bin deploy/helm --prefix old/ | tar -x -C "$images"
-cp "$images/old/bin/ringleader" "$images/ringleader-0.10.0/bin/"
+for release in 0.10.0 "$LAST_RELEASE"; do # each has its own jar, launcher and chart
+    old=$images/ringleader-$release commit=$(awk -v release="$release" '$1 == release { print $2 }' src/test/resources/releases.txt)
+    cp -a "$images/ringleader-this" "$old"
+    cp "target/releases/$commit.jar" "$old/lib/ringleader.jar"
+    rm -r "$old/deploy"
+    git archive "$commit" bin deploy/helm | tar -x -C "$old"
+done
 
 next=$images/ringleader-next
 mkdir "$next/src"

@@ -94,18 +94,21 @@ case_dependency() { # with partition keys
     in_pod parent.shop-ringleader-0 ringleader ring "$file" | grep 'partition_keys = true'
     remove parent
 }
-case_former_release() { # the chart, the nodes and a sidecar of release 0.10.0
-    helm install cache images/old/deploy/helm -n old --create-namespace --set partitions=4 --wait --timeout 900s | application old shop
-    before=$(objects old)
-    helm upgrade cache "$chart" -n old --reuse-values --set image.tag=this --wait --timeout 900s
-    [[ $(objects old) == "$before" ]]
-    [[ $(kubectl -n old get pods -l "$nodes" -o 'jsonpath={..spec..image}') == 'ringleader:this ringleader:this ringleader:this' ]]
-    if grep -v ' ok ' "$LOGS/old.shop"; then return 1; fi
-    remove old
+upgrade_from() { # RELEASE NAMESPACE: begins with the chart, the nodes and a sidecar of that release
+    helm install cache "images/ringleader-$1/deploy/helm" -n "$2" --create-namespace --set "partitions=4$sizes" --wait --timeout 900s |
+        application "$2" shop
+    before=$(objects "$2")
+    helm upgrade cache "$chart" -n "$2" --reuse-values --set image.tag=this --wait --timeout 900s
+    [[ $(objects "$2") == "$before" ]]
+    [[ $(kubectl -n "$2" get pods -l "$nodes" -o 'jsonpath={..spec..image}') == 'ringleader:this ringleader:this ringleader:this' ]]
+    if grep -v ' ok ' "$LOGS/$2.shop"; then return 1; fi
+    remove "$2"
 }
+case_former_release() { upgrade_from 0.10.0 old; }
+case_last_release() { upgrade_from "$LAST_RELEASE" last; }
 case_former_dependency() { # only the names matter, so the image does not exist
     install=(upgrade --install shop ./shop -n umbrella --create-namespace --set 'fullnameOverride=app,ringleader.image.tag=none')
-    make_parent images/old/deploy/helm
+    make_parent images/ringleader-0.10.0/deploy/helm
     helm "${install[@]}"
     within 60 kubectl -n umbrella get pvc data-shop-0
     before=$(objects umbrella)

@@ -6,6 +6,7 @@ in_pod() { # NAMESPACE.POD COMMAND...
     mapfile -d '' enter <"$RIG/exec/$1"
     timeout 600 "${enter[@]}" "${@:2}"
 }
+pid_of() { sed -zn 3p "$RIG/exec/$1" | tr -d '\0'; } # NAMESPACE.POD
 kubectl() {
     local all=("$@") space='' words=()
     if [[ $1 == -n ]]; then space=$2 && shift 2; fi

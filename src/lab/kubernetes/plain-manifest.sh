@@ -22,7 +22,7 @@ case_plain_install() {
     kubectl create namespace plain
     write_manifest 3 1
     kubectl apply -f ringleader.yaml
-    sed 's/image: ringleader.*/image: ringleader:this/; s/shop:1/shop/; s/replicas: 2/replicas: 1/' deploy/kubernetes/sidecar.yaml |
+    sed 's/image: ringleader.*/image: ringleader:this/; s/replicas: 2/replicas: 1/' deploy/kubernetes/sidecar.yaml |
         kubectl apply -f -
     within 200 grep -qs ' ok ' "$LOGS/plain.shop"
 }

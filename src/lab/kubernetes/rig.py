@@ -12,6 +12,7 @@ from typing import Any, Callable
 Json = dict[str, Any]
 RIG, LOGS, GATE = Path(os.environ["RIG"]), Path(os.environ["LOGS"]), "10.244.0.1"
 GATE6 = "fd00:244::1"
+HOST = "kubernetes.io/hostname"
 TLS = ssl.create_default_context(cafile=RIG / "apiserver.crt")
 TOKEN = (RIG / "tokens").read_text().split(",")[0]
 

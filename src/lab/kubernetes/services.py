@@ -6,9 +6,9 @@ import socket
 import struct
 import time
 
-from rig import GATE, GATE6, RIG, Json, spawn, watch
+from rig import GATE, GATE6, LOGS, RIG, Json, spawn, watch
 
-DNS_SECONDS = int(os.environ.get("DNS_SECONDS") or 5)
+DNS_SECONDS = int(os.environ["DNS_SECONDS"])
 slices: dict[str, tuple[str, list[Json]]] = {}
 addresses: dict[str, str] = {}
 
@@ -69,6 +69,8 @@ def serve_names(gate: str, family: socket.AddressFamily) -> None:
     cache: dict[str, tuple[float, list[str]]] = {}
     while True:
         query, asker = port.recvfrom(512)
+        with open(LOGS / "dns", "a") as log:
+            print(asker[0], file=log)
         labels, at = [], 12
         while query[at]:
             labels.append(query[at + 1:at + 1 + query[at]].decode().lower())
