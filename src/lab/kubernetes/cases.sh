@@ -173,7 +173,7 @@ case_more_partitions() {
 case_slow_load() { # the disk of one node needs longer for the load than the liveness probe would wait
     before=$(node_restarts)
     strace --follow-forks --attach "$(pid_of db.cache-0)" --trace-path /var/lib/ringleader/data/lock --trace openat \
-        --inject openat:delay_enter=80s &>"$LOGS/strace" &
+        --signal none --inject openat:delay_enter=80s:when=1 &>"$LOGS/strace" &
     within 30 grep attached "$LOGS/strace"
     deliver partitions=64,allowOutage=true --wait
     echo partitions=64 >>values
