@@ -20,23 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The format of a partition's snapshot, big-endian:
- *
- * <pre>
- * u64  magic "RINGSTOR"        u16  version (5 to 8)
- * i32  partition               i64  applied index
- * i64  time, ms                i64  last cas id            i64  pending flush, ms; 0 = none
- * i32  number of channels      i64  number of items
- * i64  version of the ring record, 0 = none    i32 its length | record
- * channels, sorted by id:  i32 id | i64 incarnation | i64 sequence | i32 length of results | results
- * i32  length of transactions | transactions, see {@link Transactions}; empty if there are none
- * from version 6 on: {@link CacheState}
- * in version 8: {@link Closure}
- * items, sorted by the upper 12 bits of the key's 64-bit hash, then by the lower 24 bits, then by the key as
- * unsigned bytes:
- *   u8 keyLength | u32 clientFlags | u64 cas | i64 expiresAtMillis (0 = never) | u8 attributes
- *   | i32 valueLength | key | value
- * </pre>
+ * The format of a partition's snapshot: a header, the channels, the {@link Transactions}, the {@link CacheState}, a
+ * {@link Closure} if there is one, and the items. See "Snapshot of a partition's store" in docs/formats.md.
  *
  * <p>The order is part of the format, so equal states give equal bytes, and the reader notices duplicate keys. There is
  * no checksum: the caller that stores or sends the bytes adds one. Written by {@link SnapshotEncoder}.

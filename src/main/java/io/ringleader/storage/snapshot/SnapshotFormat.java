@@ -10,20 +10,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The format of a snapshot file (big-endian): a header, the configuration of the group at the snapshot, blocks, and a
- * footer. A file without the right footer is not a snapshot.
- *
- * <pre>
- * header, 48 bytes              block                          footer, 40 bytes
- *  0 u64 magic                   0 u32 length, 1 and up          0 u32 0 (no block has this length)
- *  8 u32 version                 4 u32 crc32c of the payload,    4 u32 crc32c of bytes 8..39
- * 12 u32 crc32c of the rest        seeded with group, index,     8 u64 magic
- * 16 u32 group                     term, block number and       16 u64 length of the whole file
- * 20 u32 largest block             length                       24 u64 payload bytes
- * 24 u64 index                   8 payload                      32 u32 number of blocks
- * 32 u64 term                                                   36 u32 crc32c over the checksums of all blocks
- * 40 u32 length of the configuration
- * 44 u32 crc32c of the configuration
- * </pre>
+ * footer. A file without the right footer is not a snapshot. See "Snapshot file" in docs/formats.md.
  */
 public final class SnapshotFormat {
     public static final int HEADER_BYTES = 48;

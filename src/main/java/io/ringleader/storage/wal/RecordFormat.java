@@ -4,21 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The format of a record in a segment (big-endian, at a multiple of 8):
+ * The format of a record in a segment, see "Write-ahead log" in docs/formats.md. The checksum of the header includes the
+ * salt, the sequence and the offset, so a copy at another place is invalid.
  *
- * <pre>
- *  0  u32 crc32c of bytes 4..39, seeded with salt, sequence and offset, so a copy at another place is invalid
- *  4  u32 crc32c of the payload and its padding
- *  8  u32 payload length in bytes
- * 12  u32 batch distance: the number of bytes from the start of the write batch to this record
- * 16  u32 group
- * 20  u8  type     21  u8 entry type     22  u16 zero
- * 24  u64 term
- * 32  u64 index
- * 40  payload, then zeros up to a multiple of 8
- * </pre>
- *
- * The header has its own checksum for two reasons. First, a damaged length is never used. Second, the loader has to
+ * <p>The header has its own checksum for two reasons. First, a damaged length is never used. Second, the loader has to
  * search for valid records behind damaged bytes. At each possible place, it computes at most the short checksum of a
  * header. With one checksum for the whole record, it would have to read a long payload wherever clients have stored
  * bytes that look like a header.
