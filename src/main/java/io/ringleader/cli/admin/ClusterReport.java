@@ -236,7 +236,7 @@ public final class ClusterReport {
                         node.isUp(),
                         state(node),
                         node.replicas().size(),
-                        leads(node),
+                        clusters.isUndecided() ? clusters.ledBy(node) : leads(node),
                         node.version(),
                         node.commit(),
                         node.proxies()))

@@ -84,6 +84,16 @@ final class Clusters {
                 - new Leaders(seenFrom(side)).leaderless(partitions(side)).size();
     }
 
+    /** Returns how many partitions the node leads in its own cluster. */
+    long ledBy(NodeReport node) {
+        return sides.stream()
+                .filter(side -> side.contains(node))
+                .map(Leaders::new)
+                .flatMap(leaders -> node.replicas().stream().map(leaders::of))
+                .filter(leader -> leader.node() == node.id())
+                .count();
+    }
+
     /** Returns the lines that name the clusters, and say what to do. Returns no lines if there is one cluster. */
     List<String> advice(boolean mayEitherSideBeNewer) {
         if (!areSeveral()) {

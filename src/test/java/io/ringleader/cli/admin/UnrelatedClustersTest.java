@@ -102,6 +102,9 @@ class UnrelatedClustersTest {
         assertThat(status(nodes))
                 .contains("DIFFERENT CLUSTERS", "4 of 4 partitions have a leader", "8 of 8 partitions have a leader")
                 .doesNotContain("recover", "empty", "away");
+        ClusterFacts facts = new ClusterReport(nodes, Optional.empty()).facts(Optional.empty());
+        assertThat(facts.nodes().stream().mapToLong(ClusterFacts.Node::leads).sum())
+                .isEqualTo(4 + 8);
     }
 
     /** A node of a recovered cluster takes each node with its secret and another id for a former member. */
