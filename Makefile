@@ -95,11 +95,16 @@ exercise: $(if $(HAS_DRAFT),build) ## List the exercises, or begin one: write a 
 	@javac -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/MakeExercise.java
 	@java -cp target/exercise io.ringleader.lab.learn.MakeExercise '$(RULE)'
 
-project: ## Write your own Raft, and let a judge test it (see docs/project.md)
-	@mkdir -p target
-	@java src/lab/java/io/ringleader/lab/learn/MakeProject.java
+PROJECT = raft
+PROJECT_raft = MakeProject
+PROJECT_ringlet = MakeRinglet
+project: MAKER = $(or $(PROJECT_$(PROJECT)),$(error PROJECT must be raft or ringlet))
+project: ## Write your own Raft (docs/project.md), or with PROJECT=ringlet a database (docs/build-ringlet.md), and let a judge test it
+	@mkdir -p target/exercise
+	@javac -encoding UTF-8 -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/$(MAKER).java
+	@java -cp target/exercise io.ringleader.lab.learn.$(MAKER)
 
-handout: build ## Make the folder "handout" for students: all exercises, and no solutions
+handout: build ## Make the folder "handout" for students: all exercises and both projects, and no solutions
 	@mkdir -p target/exercise
 	@javac -encoding UTF-8 -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/Handout.java
 	@java -cp target/exercise io.ringleader.lab.learn.Handout

@@ -50,6 +50,7 @@ Ringlet is ready. In another terminal, type the left column:
   set visits 0 0 1
   1                       STORED
   incr visits 1           2
+  where visits            partition 1, nodes [3, 4, 5], leader node ...
 
 In a third terminal, kill node 5, which has a replica of "visits". Then go on counting:
 
@@ -59,6 +60,10 @@ In a third terminal, kill node 5, which has a replica of "visits". Then go on co
 This command starts node 5 again:
 
   $restart
+
+This command shows the elections. Replica 501 is the replica of partition 1 at node 5:
+
+  tail -f $directory/*.log
 
 Ctrl-C stops the nodes. Their data and logs stay in $directory.
 TEXT

@@ -168,11 +168,12 @@ class ArchitectureTest {
         arrows.put("lab.modelcheck", List.of("raft", "lab.spec", "lab.script"));
         arrows.put("lab.mutants", and(inTheJar, "lab.script"));
         arrows.put("lab.project", List.of("raft", "lab.spec", "lab.trace", "lab.mutants"));
-        arrows.put("lab.learn", and(inTheJar, "lab.script", "lab.mutants", "lab.project"));
+        arrows.put("lab.common", List.of("lab.protocol"));
+        arrows.put("lab.ringletjudge", List.of("driver", "lab.common", "lab.project"));
+        arrows.put("lab.learn", and(inTheJar, "lab.script", "lab.mutants", "lab.project", "lab.ringletjudge"));
         arrows.put("lab.play", and(inTheJar, "lab.script", "lab.mutants", "lab.learn"));
         arrows.put("lab.example", List.of("raft", "driver"));
         arrows.put("lab.ringlet", List.of("raft", "driver"));
-        arrows.put("lab.common", List.of("lab.protocol"));
         arrows.put("lab.browser", List.of());
         arrows.put("lab.manual", List.of("cli"));
         arrows.put("lab.faults", and(inTheJar, "lab.common", "lab.mutants"));

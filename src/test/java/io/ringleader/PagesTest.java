@@ -66,7 +66,11 @@ class PagesTest {
             }
             Path target = address.isEmpty() ? page : page.resolveSibling(address);
             assertThat(target).exists();
-            if (links.group(2) != null) {
+            if (address.endsWith("play.html") && links.group(2) != null) {
+                assertThat(Files.readString(Path.of("src/lab/course/levels.toml"))
+                                .toLowerCase(Locale.ROOT))
+                        .contains(links.group(2).replace('-', ' ').replaceFirst("level/(.*)/", "title = \"$1\""));
+            } else if (links.group(2) != null) {
                 assertThat(anchors(target)).as("headings of %s", target).contains(links.group(2));
             }
         }

@@ -138,6 +138,7 @@ class RingletIT {
 
         try (SocketClient telnet = connect(1)) {
             requireCounting(telnet);
+            requireTheLeaderAndTheLogs(telnet);
             ProcessHandle node5 =
                     ProcessHandle.of(Long.parseLong(kill.group(1))).orElseThrow();
             node5.destroyForcibly();
@@ -149,6 +150,17 @@ class RingletIT {
         List<ProcessHandle> survivors = script.children().toList();
         assertThat(Children.stop(script, PATIENCE)).isZero();
         assertThat(survivors).isNotEmpty().noneMatch(ProcessHandle::isAlive);
+    }
+
+    private void requireTheLeaderAndTheLogs(SocketClient telnet) throws IOException {
+        telnet.send("flush_all noreply\r\n");
+        Await.untilPasses("a node leads partition 1", PATIENCE, () -> {
+            String place = telnet.command("where visits");
+            assertThat(place).matches("partition 1, nodes \\[3, 4, 5], leader node [345]");
+            String leader = place.substring(place.length() - 1);
+            assertThat(directory.resolve(leader + ".log")).content().contains("Replica " + leader + "01 is LEADER");
+        });
+        assertThat(directory.resolve("1.log")).content().contains("A command with noreply has failed: ERROR");
     }
 
     /** On a busy machine, a request may time out, and take effect later. So each attempt has a key of its own. */

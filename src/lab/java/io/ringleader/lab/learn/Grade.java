@@ -7,6 +7,7 @@ import io.ringleader.lab.mutants.NamedTests;
 import io.ringleader.lab.mutants.SourceText;
 import io.ringleader.lab.project.Judge;
 import io.ringleader.lab.project.Stage;
+import io.ringleader.lab.ringletjudge.RingletJudge;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ final class Grade {
 
     record Points(int points, int possible, List<Result> exercises) {}
 
-    /** @param problem why the tests did not all run, or why a stage of the project fails */
+    /** @param problem why the tests did not all run, or why a stage of a project fails */
     record Result(String name, int points, int possible, Optional<String> problem, List<Failure> failures) {}
 
     record Failure(String test, String explanation) {}
@@ -67,7 +68,7 @@ final class Grade {
      * without any part counts as unsolved exercises of Raft.
      *
      * @param work an empty directory for the classes
-     * @param limit how long the tests of one exercise may take. The project may take ten times as long
+     * @param limit how long the tests of one exercise may take. Each project may take ten times as long
      */
     static Points of(Path folder, Path work, Duration limit) throws IOException, InterruptedException {
         List<Exercise> present = Exercise.all().stream()
@@ -75,8 +76,10 @@ final class Grade {
                 .toList();
         boolean withProject = Files.isDirectory(folder.resolve(MakeProject.FOLDER))
                 || projectSources(folder).isPresent();
+        Optional<Path> ringlet = ringletSources(folder);
         boolean withDatabase = present.stream().anyMatch(exercise -> !exercise.isOfRaft());
-        boolean withRaft = present.stream().anyMatch(Exercise::isOfRaft) || !(withDatabase || withProject);
+        boolean withRaft =
+                present.stream().anyMatch(Exercise::isOfRaft) || !(withDatabase || withProject || ringlet.isPresent());
 
         List<Result> results = new ArrayList<>();
         for (Exercise exercise : Exercise.all()) {
@@ -86,6 +89,9 @@ final class Grade {
         }
         if (withProject) {
             results.addAll(gradeProject(folder, work.resolve(MakeProject.FOLDER), limit.multipliedBy(10)));
+        }
+        if (ringlet.isPresent()) {
+            results.addAll(gradeRinglet(ringlet.get(), work.resolve(MakeRinglet.FOLDER), limit.multipliedBy(10)));
         }
         return new Points(
                 results.stream().mapToInt(Result::points).sum(),
@@ -105,6 +111,13 @@ final class Grade {
         return Stream.of(folder.resolve(MakeProject.FOLDER), folder)
                 .map(project -> project.resolve("src"))
                 .filter(each -> Files.exists(each.resolve("Node.java")))
+                .findFirst();
+    }
+
+    private static Optional<Path> ringletSources(Path folder) {
+        return Stream.of(folder.resolve(MakeRinglet.FOLDER), folder)
+                .map(project -> project.resolve("src"))
+                .filter(each -> Files.exists(each.resolve("Store.java")) && Files.exists(each.resolve("Sessions.java")))
                 .findFirst();
     }
 
@@ -163,17 +176,34 @@ final class Grade {
                 ? List.of("The folder does not have project/src/Node.java.")
                 : verdicts(
                         Judge.Grading.class, List.of(sources.get().toString()), Files.createDirectories(work), limit);
+        List<Integer> points = Stream.of(Stage.values()).map(Stage::points).toList();
+        return stages(MakeProject.FOLDER, points, verdicts, limit);
+    }
+
+    /** Takes only the folder "src" from the student, so changes of the given sources have no effect. */
+    private static List<Result> gradeRinglet(Path sources, Path work, Duration limit)
+            throws IOException, InterruptedException {
+        Path given = work.resolve("given");
+        MakeRinglet.writeGiven(given);
+        List<String> verdicts =
+                verdicts(RingletJudge.Grading.class, List.of(sources.toString(), given.toString()), work, limit);
+        return stages(MakeRinglet.FOLDER, RingletJudge.points(), verdicts, limit);
+    }
+
+    /** @param verdicts a line for each stage that has passed, and then the lines of the first mistake */
+    private static List<Result> stages(String project, List<Integer> points, List<String> verdicts, Duration limit) {
         int passed = (int) verdicts.stream().takeWhile(Judge.PASSED::equals).count();
         String mistake = passed < verdicts.size()
                 ? String.join("\n", verdicts.subList(passed, verdicts.size()))
                 : "The code did not end within " + limit.toSeconds() + " s, or ended its process.";
         List<Result> results = new ArrayList<>();
-        for (Stage stage : Stage.values()) {
-            Optional<String> problem = stage.number() <= passed
+        for (int number = 1; number <= points.size(); number++) {
+            Optional<String> problem = number <= passed
                     ? Optional.empty()
-                    : Optional.of(stage.number() == passed + 1 ? mistake : "An earlier stage has not passed.");
-            int points = problem.isEmpty() ? stage.points() : 0;
-            results.add(new Result("project-" + stage.number(), points, stage.points(), problem, List.of()));
+                    : Optional.of(number == passed + 1 ? mistake : "An earlier stage has not passed.");
+            int possible = points.get(number - 1);
+            results.add(
+                    new Result(project + "-" + number, problem.isEmpty() ? possible : 0, possible, problem, List.of()));
         }
         return results;
     }

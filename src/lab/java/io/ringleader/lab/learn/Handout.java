@@ -51,6 +51,7 @@ final class Handout {
             }
         }
         MakeProject.write(directory.resolve(MakeProject.FOLDER), classes.resolve(MakeProject.FOLDER));
+        MakeRinglet.write(directory.resolve(MakeRinglet.FOLDER), classes.resolve(MakeRinglet.FOLDER));
         Files.writeString(directory.resolve("README.md"), readme(folders));
     }
 
@@ -109,7 +110,8 @@ final class Handout {
                 In each folder, change only the class that has the name of the folder. An exercise gives its points if all
                 its tests pass.
 
-                The folder `project` is different: you write a whole Raft from empty classes, as its README.md explains.
+                Two folders are different, and each has its own README.md. In `project`, you write a whole Raft from empty
+                classes. In `ringlet`, you build a sharded database for real clients.
 
                 | folder | exercise | paper | points |
                 | --- | --- | --- | --- |

@@ -31,23 +31,36 @@ final class MakeProject {
 
     /** @param classes a new or empty directory for the classes of the judge */
     static void write(Path directory, Path classes) throws IOException {
+        Path sources = Files.createDirectories(directory.resolve("src"));
+        List<String> pages = List.of(
+                "-C", "src/lab/resources", "io/ringleader/lab/trace", "-C", "src/main/resources", "io/ringleader/page");
+        writeJudge("io.ringleader.lab.project.Judge", List.of(), pages, directory, classes);
+        for (String name : List.of("Node.java", "Election.java", "Replication.java")) {
+            Files.copy(Path.of("src/lab/course/project", name), sources.resolve(name));
+        }
+        Files.copy(Path.of("docs/project.md"), directory.resolve("README.md"));
+    }
+
+    /**
+     * Writes judge.jar, with the main class and all classes that it needs.
+     *
+     * @param moreSources the files of further classes
+     * @param resources further arguments for the tool "jar"
+     */
+    static void writeJudge(
+            String mainClass, List<Path> moreSources, List<String> resources, Path directory, Path classes) {
         run(
                 "javac",
                 List.of("--release", "17", "-proc:none", "-encoding", "UTF-8", "-g", "-parameters"),
                 List.of("-cp", classes.toString(), "-d", classes.toString()),
                 List.of("-sourcepath", "src/lab/java" + File.pathSeparator + "src/main/java"),
-                List.of("src/lab/java/io/ringleader/lab/project/Judge.java"));
-        Path sources = Files.createDirectories(directory.resolve("src"));
+                List.of("src/lab/java/" + mainClass.replace('.', '/') + ".java"),
+                moreSources);
         run(
                 "jar",
                 List.of("--create", "--file", directory.resolve("judge.jar").toString()),
-                List.of("--main-class", "io.ringleader.lab.project.Judge", "-C", classes.toString(), "."),
-                List.of("-C", "src/lab/resources", "io/ringleader/lab/trace"),
-                List.of("-C", "src/main/resources", "io/ringleader/page"));
-        for (String name : List.of("Node.java", "Election.java", "Replication.java")) {
-            Files.copy(Path.of("src/lab/course/project", name), sources.resolve(name));
-        }
-        Files.copy(Path.of("docs/project.md"), directory.resolve("README.md"));
+                List.of("--main-class", mainClass, "-C", classes.toString(), "."),
+                resources);
     }
 
     private static void run(String tool, List<?>... arguments) {

@@ -145,7 +145,7 @@ final class Cluster {
         } catch (Throwable e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new Mistake(
-                    "Server " + id + " throws an exception" + Solution.place(cause.getStackTrace()) + ": " + cause);
+                    "Server " + id + " throws an exception" + StudentCode.place(cause.getStackTrace()) + ": " + cause);
         } finally {
             server.notes.forEach(note -> recording.note(id, note));
             server.notes.clear();

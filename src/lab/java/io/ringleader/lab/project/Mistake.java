@@ -1,10 +1,10 @@
 package io.ringleader.lab.project;
 
 /** Ends a run. The message tells the student what went wrong. */
-final class Mistake extends RuntimeException {
+public final class Mistake extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    Mistake(String message) {
+    public Mistake(String message) {
         super(message);
     }
 }

@@ -2,27 +2,35 @@ package io.ringleader.lab.project;
 
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
-/** Runs a schedule in a thread of its own, because the code of a student may never return. */
-final class Watchdog {
+/** Runs each run of a judge in a thread of its own, because the code of a student may never return. */
+public final class Watchdog {
     static final String ENDLESS = "Your code does not return";
     private static final long POLL_NANOS = 50_000_000;
 
     private Watchdog() {}
+
+    static Schedule.Outcome run(Schedule schedule, Duration limit) throws InterruptedException {
+        return run(schedule::run, limit, schedule::fail);
+    }
 
     /**
      * After an endless loop, the thread may keep running until the process ends.
      *
      * @param limit how long the run may compute or sleep. The time that it waits for a processor does not count, so a
      *     busy machine fails no solution
+     * @param onEndless gets the sentence for the student, and returns the outcome of a run that has not ended
      */
     @SuppressWarnings("deprecation") // Java 17 has no replacement for Thread.getId
-    static Schedule.Outcome run(Schedule schedule, Duration limit) throws InterruptedException {
-        FutureTask<Schedule.Outcome> task = new FutureTask<>(schedule::run);
+    public static <T> T run(Callable<T> run, Duration limit, Function<String, T> onEndless)
+            throws InterruptedException {
+        FutureTask<T> task = new FutureTask<>(run);
         Thread thread = new Thread(task, "run");
         thread.setDaemon(true);
         thread.start();
@@ -40,9 +48,9 @@ final class Watchdog {
                 sleptNanos += thread.getState() == Thread.State.RUNNABLE ? 0 : POLL_NANOS;
                 long usedNanos =
                         sleptNanos + ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
-                String place = usedNanos > limit.toNanos() ? Solution.place(thread.getStackTrace()) : "";
+                String place = usedNanos > limit.toNanos() ? StudentCode.place(thread.getStackTrace()) : "";
                 if (!place.isEmpty()) {
-                    Schedule.Outcome outcome = schedule.fail(ENDLESS + " in time" + place
+                    T outcome = onEndless.apply(ENDLESS + " in time" + place
                             + ". Look for an endless loop, and never wait:"
                             + " the clock and the network stand still during a call.");
                     thread.interrupt();

@@ -67,7 +67,7 @@ final class ClientLoop implements Executor {
                 admit(channel);
             }
         } catch (IOException e) {
-            System.err.println("A client could not connect: " + e.getMessage());
+            Ringlet.log("A client could not connect: " + e.getMessage());
         }
     }
 

@@ -15,6 +15,8 @@ record Command(Verb verb, String key, long flags, long number, String value) {
         CAS,
         DELETE,
         INCR,
+        /** Asks a replica of the key's partition for its voters and its leader. */
+        WHERE,
         /** Comes from a {@link Router}, not from a client. The key only chooses the partition. */
         OPEN_SESSION
     }
@@ -24,7 +26,7 @@ record Command(Verb verb, String key, long flags, long number, String value) {
     }
 
     boolean isRead() {
-        return verb == Verb.GET || verb == Verb.GETS;
+        return verb == Verb.GET || verb == Verb.GETS || verb == Verb.WHERE;
     }
 
     int partition() {

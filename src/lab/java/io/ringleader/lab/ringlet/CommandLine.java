@@ -19,7 +19,7 @@ final class CommandLine {
         String trimmed = text.replaceAll("^ +|\r\\z", ""); // without leading spaces, and without the CR at the end
         words = new ArrayList<>(List.of(trimmed.split(" +")));
         name = words.get(0);
-        boolean endsWithKey = name.equals("get") || name.equals("gets") || (name.equals("delete") && words.size() == 2);
+        boolean endsWithKey = name.matches("gets?|where") || (name.equals("delete") && words.size() == 2);
         noreply = !endsWithKey && words.get(words.size() - 1).equals("noreply");
         if (noreply) {
             words.remove(words.size() - 1);
@@ -46,8 +46,9 @@ final class CommandLine {
                 case "cas" -> execute(cas(value));
                 case "delete" -> execute(delete());
                 case "incr" -> execute(incr());
+                case "where" -> execute(where());
                 case "quit" -> List.of(new Step.Close());
-                default -> reply("ERROR Ringlet knows only get, gets, set, add, cas, delete, incr and quit");
+                default -> reply("ERROR Ringlet knows only get, gets, set, add, cas, delete, incr, where and quit");
             };
         } catch (IllegalArgumentException e) {
             return refuse(e.getMessage());
@@ -98,6 +99,11 @@ final class CommandLine {
     private Command incr() {
         require(words.size() == 3, "usage: incr KEY AMOUNT [noreply]");
         return new Command(Verb.INCR, key(1), 0, unsigned(2, Long.SIZE), "");
+    }
+
+    private Command where() {
+        require(words.size() == 2, "usage: where KEY");
+        return Command.of(Verb.WHERE, key(1));
     }
 
     private String key(int position) {

@@ -102,13 +102,13 @@ final class Connection {
         boolean isError =
                 text.startsWith("ERROR") || text.startsWith("CLIENT_ERROR") || text.startsWith("SERVER_ERROR");
         if (isError) {
-            steps.clear(); // an error ends a get of several keys
+            steps.removeIf(step -> !(step instanceof Step.Close)); // an error ends a get of several keys
         }
         if (isError && noreply) {
             // The client expects no reply, so it would take this error for the reply to its next command.
-            steps.add(new Step.Close());
+            Ringlet.log("A command with noreply has failed: " + text);
         }
-        if (isError || (!noreply && !text.isEmpty())) {
+        if (!noreply && !text.isEmpty()) {
             output = ISO_8859_1.encode(text + "\r\n");
         }
     }

@@ -12,6 +12,10 @@ record Node(long id, InetAddress host, int port) {
         return 100 * id + partition;
     }
 
+    static long idOf(long replicaId) {
+        return replicaId / 100;
+    }
+
     InetSocketAddress clientAddress() {
         return new InetSocketAddress(host, port);
     }

@@ -28,8 +28,8 @@ final class Parser {
         int newline = input.indexOf("\n");
         int lineBytes = newline < 0 ? input.length() : newline + 1;
         if (lineBytes > LINE_MAX_BYTES) {
-            boolean noreply = true; // the unread end of the line may say so. The connection then closes after the error
-            return List.of(new Step.Reply("CLIENT_ERROR a line has at most " + LINE_MAX_BYTES + " bytes", noreply));
+            String error = "CLIENT_ERROR a line has at most " + LINE_MAX_BYTES + " bytes";
+            return List.of(new Step.Reply(error, false), new Step.Close()); // the line may announce a value
         }
         if (newline < 0) {
             return List.of();

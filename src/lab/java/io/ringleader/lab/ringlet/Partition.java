@@ -8,6 +8,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.function.Consumer;
 
 /**
  * The replicated state machine of one partition (§2). One thread of the replica calls all methods, so the state needs no
@@ -15,10 +16,23 @@ import java.io.OutputStream;
  */
 final class Partition implements StateMachine {
     private final Store store = new Store();
-    private final Sessions sessions = new Sessions();
+    private final Sessions sessions = new Sessions(Sessions.SESSIONS_MAX);
+    private final Consumer<String> log;
 
     /** Of the entry that is being applied. An index is never used twice, so it can name a session or a version. */
     private long logIndex;
+
+    /** Of the last entry that has reached the store. Only the log for humans depends on it. */
+    private long writtenIndex;
+
+    Partition() {
+        this(line -> {});
+    }
+
+    /** @param log hears of each write that the sessions skip */
+    Partition(Consumer<String> log) {
+        this.log = log;
+    }
 
     @Override
     public void beforeApply(long index) {
@@ -28,10 +42,21 @@ final class Partition implements StateMachine {
     @Override
     public byte[] apply(byte[] entry) {
         Request request = Request.decode(entry);
-        String reply = request.command().verb() == Command.Verb.OPEN_SESSION
-                ? sessions.open(logIndex)
-                : sessions.applyOnce(request.id(), () -> store.write(request.command(), logIndex));
+        boolean opensSession = request.command().verb() == Command.Verb.OPEN_SESSION;
+        String reply = opensSession ? sessions.open(logIndex) : writeOnce(request.id(), request.command());
         return reply.getBytes(ISO_8859_1);
+    }
+
+    private String writeOnce(Request.WriteId id, Command command) {
+        String reply = sessions.applyOnce(id, () -> {
+            writtenIndex = logIndex;
+            return store.write(command, logIndex);
+        });
+        if (writtenIndex != logIndex) {
+            log.accept("Partition " + command.partition() + " skips entry " + logIndex + ", " + command.verb() + " "
+                    + command.key() + " with " + id + ". Its reply is: " + reply);
+        }
+        return reply;
     }
 
     @Override

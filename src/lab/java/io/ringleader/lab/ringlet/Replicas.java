@@ -53,7 +53,7 @@ final class Replicas {
                 self.replicaId(partition), voters.keySet().stream().sorted().toList());
         LongFunction<InetSocketAddress> addresses = id -> voters.get(id).raftAddress(partition);
         Settings settings = new Settings(TIMING, REQUEST_TIMEOUT, SNAPSHOT_AFTER_LOG_BYTES);
-        return Replica.start(directory, identity, addresses, new Partition(), settings);
+        return Replica.start(directory, identity, addresses, new Partition(Ringlet::log), settings);
     }
 
     /**
@@ -63,8 +63,18 @@ final class Replicas {
      */
     CompletableFuture<String> execute(Request request) {
         Replica replica = byPartition.get(request.command().partition());
+        if (request.command().verb() == Command.Verb.WHERE) {
+            return CompletableFuture.completedFuture(describe(request.command().partition(), replica.status()));
+        }
         CompletableFuture<byte[]> reply =
                 request.command().isRead() ? replica.read(request.encode()) : replica.submit(request.encode());
         return reply.thenApply(bytes -> new String(bytes, ISO_8859_1));
+    }
+
+    /** Right after a failure, a replica may still name the old leader. */
+    private static String describe(int partition, Replica.Status status) {
+        String leader = status.leader() == 0 ? "unknown" : "node " + Node.idOf(status.leader());
+        return "partition " + partition + ", nodes "
+                + status.voters().stream().map(Node::idOf).sorted().toList() + ", leader " + leader;
     }
 }

@@ -13,8 +13,8 @@ public final class Ringlet {
     private Ringlet() {}
 
     public static void main(String[] arguments) {
-        // A node that has lost a thread would be half alive. A crash is safer, because the other nodes are ready for
-        // it.
+        System.setProperty("java.util.logging.SimpleFormatter.format", "%1$tT.%1$tL %5$s%6$s%n"); // time and text
+        // A node that has lost a thread would be half alive. A crash is safer: the other nodes are ready for it.
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> crash(failure));
         try {
             if (arguments.length != 3) {
@@ -40,11 +40,15 @@ public final class Ringlet {
         Peers peers = new Peers(self, replicas);
         Router.Network network =
                 (node, request) -> node.equals(self) ? replicas.execute(request) : peers.forward(node, request);
-        Router router = new Router(ring, self, network, ROUTER_TIMEOUT);
+        Router router = new Router(ring, self, network, Timer.REAL, ROUTER_TIMEOUT);
         ClientLoop clients = new ClientLoop(self.clientAddress(), router);
 
         System.out.println("Node " + id + " serves clients at port " + self.port() + ".");
         clients.run();
+    }
+
+    static void log(String line) {
+        System.getLogger("ringlet").log(System.Logger.Level.INFO, line);
     }
 
     /** Needs no cleanup, because each acknowledged write is already on disk. */

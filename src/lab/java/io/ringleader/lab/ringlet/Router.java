@@ -1,7 +1,5 @@
 package io.ringleader.lab.ringlet;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import io.ringleader.lab.ringlet.Command.Verb;
 import io.ringleader.lab.ringlet.Request.WriteId;
 import java.time.Duration;
@@ -11,7 +9,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Sends each command to a replica of its partition, and repeats it until a replica answers. The router is the "client"
@@ -21,8 +20,8 @@ final class Router {
     static final String OUTCOME_UNKNOWN = "SERVER_ERROR outcome unknown: no replica has answered in time";
     static final String UNAVAILABLE = "SERVER_ERROR no replica has answered in time";
 
-    private static final long ATTEMPT_MILLIS = 2_000;
-    private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(20, MILLISECONDS);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration PAUSE = Duration.ofMillis(20);
 
     /** Takes a request to the replica at a node. If the future fails, the request may still take effect, even later. */
     interface Network {
@@ -32,6 +31,7 @@ final class Router {
     private final Ring ring;
     private final Node self;
     private final Network network;
+    private final Timer timer;
     private final Duration timeout;
 
     /** For each partition, the next id of each session that has no write in flight. */
@@ -40,10 +40,11 @@ final class Router {
     /** For each partition, the node that has answered last, so that a dead node does not delay every request. */
     private final Map<Integer, Node> lastResponders = new ConcurrentHashMap<>();
 
-    Router(Ring ring, Node self, Network network, Duration timeout) {
+    Router(Ring ring, Node self, Network network, Timer timer, Duration timeout) {
         this.ring = ring;
         this.self = self;
         this.network = network;
+        this.timer = timer;
         this.timeout = timeout;
     }
 
@@ -89,7 +90,7 @@ final class Router {
         Node first = lastResponders.getOrDefault(partition, nodes.contains(self) ? self : nodes.get(0));
         CompletableFuture<String> reply = new CompletableFuture<>();
         attempt(request, nodes, first, reply);
-        return reply.orTimeout(timeout.toMillis(), MILLISECONDS);
+        return failAfter(timeout, reply);
     }
 
     /**
@@ -103,11 +104,16 @@ final class Router {
             lastResponders.put(request.command().partition(), node);
             reply.complete(text);
         });
-        answer.copy().orTimeout(ATTEMPT_MILLIS, MILLISECONDS).whenComplete((text, failure) -> {
+        failAfter(ATTEMPT_TIMEOUT, answer.copy()).whenComplete((text, failure) -> {
             if (failure != null && !reply.isDone()) {
                 Node next = nodes.get((nodes.indexOf(node) + 1) % nodes.size());
-                AFTER_PAUSE.execute(() -> attempt(request, nodes, next, reply));
+                timer.after(PAUSE, () -> attempt(request, nodes, next, reply));
             }
         });
+    }
+
+    private CompletableFuture<String> failAfter(Duration limit, CompletableFuture<String> future) {
+        Future<?> alarm = timer.after(limit, () -> future.completeExceptionally(new TimeoutException()));
+        return future.whenComplete((text, failure) -> alarm.cancel(false));
     }
 }

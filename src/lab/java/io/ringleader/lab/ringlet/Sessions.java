@@ -21,10 +21,16 @@ final class Sessions {
     /** In the order of their last writes. Only the log decides this order, so all replicas evict the same session. */
     private final Map<Long, LastWrite> table = new LinkedHashMap<>();
 
+    private final int capacity;
+
+    Sessions(int capacity) {
+        this.capacity = capacity;
+    }
+
     /** Returns the number of the new session. It is a log index, so an evicted session can never be opened again. */
     String open(long logIndex) {
         table.put(logIndex, new LastWrite(0, ""));
-        if (table.size() > SESSIONS_MAX) {
+        if (table.size() > capacity) {
             table.remove(table.keySet().iterator().next());
         }
         return Long.toString(logIndex);

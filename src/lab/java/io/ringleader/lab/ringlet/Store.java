@@ -36,7 +36,7 @@ final class Store {
             case CAS -> old == null ? "NOT_FOUND" : compareAndSet(command, old, version);
             case INCR -> old == null ? "NOT_FOUND" : increment(command, old, version);
             case DELETE -> items.remove(command.key()) == null ? "NOT_FOUND" : "DELETED";
-            case GET, GETS, OPEN_SESSION -> "SERVER_ERROR " + command.verb() + " is not a write";
+            case GET, GETS, WHERE, OPEN_SESSION -> "SERVER_ERROR " + command.verb() + " is not a write";
         };
     }
 

@@ -308,6 +308,7 @@ class ExercisesTest {
 
         assertThat(handout.resolve("ringleader.jar")).hasSameBinaryContentAs(jar);
         assertThat(handout.resolve("project/src/Election.java")).content(UTF_8).contains("// TODO");
+        assertThat(handout.resolve("ringlet/src/Store.java")).content(UTF_8).contains("// TODO");
         assertThat(handout.resolve("Ballot/pom.xml")).content(UTF_8).contains("/../ringleader.jar<", "<systemPath>");
         for (Exercise exercise : Exercise.all()) {
             Path own = handout.resolve(exercise.folder())
@@ -316,6 +317,7 @@ class ExercisesTest {
             try (Stream<Path> files = Files.walk(handout)) {
                 assertThat(files.filter(file -> file.endsWith(own.getFileName())))
                         .filteredOn(file -> !file.startsWith(handout.resolve("project")))
+                        .filteredOn(file -> !file.startsWith(handout.resolve("ringlet")))
                         .containsExactly(own);
             }
             assertThat(own).content(UTF_8).contains("// TODO " + exercise.title());

@@ -65,10 +65,10 @@ class CommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"set k 0 60 1 noreply\nx\n", "incr text 1 noreply\n", "flush_all noreply\n"})
-    void anErrorForNoreplyClosesTheConnection(String command) throws IOException {
+    void noreplySuppressesAnErrorAndTheConnectionGoesOn(String command) throws IOException {
         node.talk("set text 0 0 1\nx\n");
 
-        assertThat(node.talk(command + "get text\n")).matches("(CLIENT_)?ERROR .*\n");
+        assertThat(node.talk(command + "get text\n")).isEqualTo("VALUE text 0 1\nx\nEND\n");
     }
 
     @Test
@@ -84,6 +84,7 @@ class CommandsTest {
         "get, CLIENT_ERROR usage: get KEY",
         "set k 0 0, CLIENT_ERROR usage: set KEY",
         "set k 0 0 -1, CLIENT_ERROR usage: set KEY",
+        "where, CLIENT_ERROR usage: where KEY",
         "delete k k, CLIENT_ERROR usage: delete KEY",
         "incr k -1, CLIENT_ERROR word 3 must be",
         "incr k 18446744073709551616, CLIENT_ERROR word 3 must be"

@@ -29,7 +29,7 @@ final class LocalPartitions implements Router.Network {
 
     /** Returns the router of node 1. */
     static Router router(Router.Network network) {
-        return new Router(new Ring(NODES), NODES.get(0), network, Duration.ofMinutes(1));
+        return new Router(new Ring(NODES), NODES.get(0), network, Timer.REAL, Duration.ofMinutes(1));
     }
 
     static CompletableFuture<String> lost() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.lab.ringlet.Command.Verb;
 import io.ringleader.lab.ringlet.Request.WriteId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,6 +50,24 @@ class RetriesTest {
         incr(first);
 
         assertThat(count()).isEqualTo("2");
+    }
+
+    @Test
+    void aPartitionLogsTheCopyButNotTheOriginal() {
+        List<String> lines = new ArrayList<>();
+        Partition partition = new Partition(lines::add);
+        Request open = new Request(WriteId.NONE, Command.of(Verb.OPEN_SESSION, "visits"));
+        Request write = new Request(new WriteId(1, 1), INCR);
+        long index = 0;
+
+        for (Request entry : List.of(open, write, write)) {
+            partition.beforeApply(++index);
+            partition.apply(entry.encode());
+        }
+
+        assertThat(lines)
+                .containsExactly("Partition 1 skips entry 3, INCR visits with WriteId[session=1, sequence=1]."
+                        + " Its reply is: NOT_FOUND");
     }
 
     @Test
@@ -160,7 +179,7 @@ class RetriesTest {
 
     private static Router impatientRouter(Router.Network network) {
         List<Node> nodes = LocalPartitions.NODES;
-        return new Router(new Ring(nodes), nodes.get(0), network, Duration.ZERO);
+        return new Router(new Ring(nodes), nodes.get(0), network, Timer.REAL, Duration.ZERO);
     }
 
     private WriteId openSession() {

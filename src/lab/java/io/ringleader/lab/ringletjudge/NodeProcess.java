@@ -1,0 +1,31 @@
+package io.ringleader.lab.ringletjudge;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.reflect.InvocationTargetException;
+
+/** Runs a node of the student's Ringlet, and ends it with the judge, even if the judge is killed. */
+public final class NodeProcess {
+    private NodeProcess() {}
+
+    public static void main(String[] arguments) throws Throwable {
+        Thread watcher = new Thread(NodeProcess::haltAtEndOfInput, "judge");
+        watcher.setDaemon(true);
+        watcher.start();
+        try {
+            Class.forName("Ringlet").getMethod("main", String[].class).invoke(null, (Object) arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** The input is a pipe from the judge. */
+    private static void haltAtEndOfInput() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            // A broken pipe also means that the judge has ended.
+        }
+        Runtime.getRuntime().halt(0);
+    }
+}
