@@ -106,7 +106,7 @@ final class JoinRun {
                 () -> "Nothing moves: node 6 gets no copy of partition " + moving + ", because "
                         + (nodes.runsReplica(Nodes.JOINER, moving)
                                 ? "no leader has accepted its replica as a learner"
-                                : "it runs no replica of this partition"));
+                                : "it starts no replica, or the running group has rejected it"));
         progress.accept(
                 "The copy has begun. Node " + leader + ", which has led the partition, is killed, and restarts.");
         crash(leader);

@@ -159,7 +159,7 @@ final class RouterRun {
         openCommands--;
         lastReplyMillis = clock.nowMillis();
         command.onReply(reply, partitions.get(command.partition).count(command.call.key()), clock.nowMillis());
-        if (reply.equals(parts.expired())) {
+        if (reply.startsWith("SERVER_ERROR")) {
             command.expiredSessions.forEach(session -> failedSessions.putIfAbsent(session, clock.nowMillis()));
         }
         if (command.call.verb() == Verb.INCR) {

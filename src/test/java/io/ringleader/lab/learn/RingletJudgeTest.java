@@ -124,6 +124,12 @@ class RingletJudgeTest {
                         "although the item was not written",
                         "entry.getValue().version()",
                         "0"),
+                wrong(
+                        1,
+                        "an endless loop",
+                        "does not return in time at Store.java:",
+                        "items.clear();",
+                        "while (!Thread.interrupted()) java.util.concurrent.locks.LockSupport.park();"),
                 wrong(1, "a static map", "no static field", "private final Map<", "private static final Map<"),
                 wrong(
                         1,
