@@ -16,6 +16,13 @@ import java.util.stream.Collectors;
  * versions of the rings prove nothing, because a restored cluster begins with version 1.
  */
 final class Clusters {
+    private static final String KEEP_DIRECTORIES = "Check the addresses, and start the missing nodes. Keep the"
+            + " directories of ALL nodes, stop the nodes of the wrong cluster, and ask again";
+    private static final String REPLACE_DIRECTORIES = "Check the addresses, and that the serving cluster has your data."
+            + " If so, stop these nodes, move their directories away, and start them with empty directories and the file"
+            + " of the serving cluster. Otherwise keep the directories of ALL nodes, and stop the serving cluster. See "
+            + Manual.REVERTED_NODES;
+
     private final List<NodeReport> nodes;
     /** The nodes of each cluster. A node that is down or new belongs to none. */
     private final List<List<NodeReport>> sides;
@@ -102,8 +109,7 @@ final class Clusters {
             return sides.stream()
                     .filter(side -> !side.equals(chosen.get()))
                     .map(side -> "Nodes " + ids(side) + " BELONG TO ANOTHER CLUSTER, and count as down: " + name(side)
-                            + ". If these addresses are right, stop these nodes, move their directories away, and start"
-                            + " them with empty directories and the file of this cluster. See " + Manual.REVERTED_NODES)
+                            + ". " + (fillsGapsOf(chosen.get(), side) ? REPLACE_DIRECTORIES : KEEP_DIRECTORIES))
                     .toList();
         }
         List<String> lines = new ArrayList<>();
@@ -111,10 +117,19 @@ final class Clusters {
                 "The nodes belong to DIFFERENT CLUSTERS, and this command cannot tell which cluster has the right data:");
         sides.forEach(side -> lines.add("  Nodes " + ids(side) + " are " + name(side) + ". " + led(side) + " of "
                 + partitions(side) + " partitions have a leader"));
-        lines.add(
-                "Check the addresses, and start the missing nodes. Keep the directories of ALL nodes, stop the nodes of"
-                        + " the wrong cluster, and ask again");
+        lines.add(KEEP_DIRECTORIES);
         return lines;
+    }
+
+    /**
+     * Returns whether the strangers have the ids of members that the counted cluster lacks. Otherwise leaders prove little.
+     * Suppose {@code replicas} is 1, and node 1 begins a cluster of its own on an empty disk. Only this new cluster has all
+     * its leaders, but the other nodes have the data.
+     */
+    private static boolean fillsGapsOf(List<NodeReport> counted, List<NodeReport> strangers) {
+        RingRecord ring = NodeReport.ringOf(counted).orElseThrow();
+        return ids(strangers).stream()
+                .allMatch(id -> ring.has(id) && !ids(counted).contains(id));
     }
 
     private static List<Integer> ids(List<NodeReport> side) {

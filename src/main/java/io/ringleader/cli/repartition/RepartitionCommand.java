@@ -116,7 +116,7 @@ public final class RepartitionCommand extends Subcommand {
         absent.addAll(outcome.missed());
         if (!absent.isEmpty()) {
             out().println("Nodes " + absent
-                    + " lack the new partitions. Move their directories away, and start them with the new lines. Or remove them from the ring. See "
+                    + " lack the new partitions. Stop them, move their directories away, and start them with the new lines. Or remove them from the ring. See "
                     + Manual.REVERTED_NODES + ".");
         }
     }

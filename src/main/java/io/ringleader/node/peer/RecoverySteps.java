@@ -154,8 +154,7 @@ public final class RecoverySteps {
         require(step.id().equals(entry.recovery().inForce()), "a replica continues alone only behind the fence");
         require(group.raft.lastIndex() == step.lastIndex(), "a partition continues from the state that was shown");
         // The ring follows the partition that stores it. Suppose a reverted node has applied a ring alone, and only
-        // another
-        // partition continues from this node: that ring must not replace the ring of the real cluster.
+        // another partition continues from this node: that ring must not replace the ring of the real cluster.
         if (step.partition() == ClusterRecord.PARTITION) {
             entry.trustRing();
         }

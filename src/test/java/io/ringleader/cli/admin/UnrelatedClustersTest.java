@@ -71,6 +71,7 @@ class UnrelatedClustersTest {
         assertThat(status(ask(restored)))
                 .contains("2 of 3 nodes are up", "4 of 4 partitions have a leader", "3:0(down)")
                 .contains("Nodes [3] BELONG TO ANOTHER CLUSTER", "move their directories away")
+                .contains("that the serving cluster has your data")
                 .doesNotContain("recover", "delete", "describes another ring");
     }
 
@@ -82,6 +83,27 @@ class UnrelatedClustersTest {
         restored.awaitPlacement();
 
         assertThat(new ClusterReport(ask(restored), Optional.of(file)).isWell()).isTrue();
+    }
+
+    /** Only the cluster of node 1 has all its leaders, but nodes 2 and 3 have the only copies of their items. */
+    @Test
+    void aNodeThatBeginsItsOwnClusterDoesNotGetTheRealNodesEmptied() throws InterruptedException {
+        OneThreadCluster real = OneThreadCluster.running(3, options -> {
+            options.replicas = 1;
+            options.partitions = 4;
+        });
+        real.crash(1);
+        OneThreadCluster alone = OneThreadCluster.running(4, options -> {
+            options.nodes = 1;
+            options.replicas = 1;
+            options.partitions = 1;
+        });
+        List<NodeReport> nodes = new ArrayList<>(ask(real));
+        nodes.set(0, ask(alone).get(0));
+
+        assertThat(status(nodes))
+                .contains("Nodes [2, 3] BELONG TO ANOTHER CLUSTER", "Keep the directories of ALL nodes")
+                .doesNotContain("recover", "empty", "away");
     }
 
     @Test
