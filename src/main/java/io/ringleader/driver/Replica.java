@@ -192,7 +192,8 @@ public final class Replica implements Closeable {
         }
         Request request = new Request(content.clone());
         openRequests.add(request);
-        if (threads.isStopping()) { // suppose the Raft thread has ended the open requests since the check above
+        // A stopping Raft thread fails the open requests only once, and may have done so before this request was added.
+        if (threads.isStopping()) {
             request.failAtStop();
         } else if (!loop.raftThread.offer(() -> onRaftThread.accept(request), bytes)) {
             request.fail(RequestException.tryAgain("the replica is overloaded"));
@@ -221,8 +222,9 @@ public final class Replica implements Closeable {
     }
 
     /**
-     * Stops the replica, and waits until its directory and its address are free. Do not call this in a callback. Each
-     * open request fails: with {@code TRY_AGAIN} if it has no effect, and otherwise with {@code UNKNOWN}.
+     * Stops the replica, and waits until its directory and its address are free. Do not call this in a callback. Right
+     * after the callbacks of {@link #stopped}, each open request fails: with {@code TRY_AGAIN} if it has no effect, and
+     * otherwise with {@code UNKNOWN}.
      */
     @Override
     public void close() {
@@ -234,13 +236,14 @@ public final class Replica implements Closeable {
         try {
             threads.runOrStop(this::runUntilStopped);
         } finally {
-            openRequests.forEach(Request::failAtStop);
-            openChanges.forEach(Replica::failAtStop);
             if (threads.failure() == null) {
                 stopped.complete(null);
             } else {
                 stopped.completeExceptionally(threads.failure());
             }
+            // This comes last, because a callback may repeat its request until it sees that the replica has stopped.
+            openRequests.forEach(Request::failAtStop);
+            openChanges.forEach(Replica::failAtStop);
         }
     }
 

@@ -2,6 +2,7 @@ package io.ringleader.driver;
 
 import static io.ringleader.driver.RequestException.Reason.TRY_AGAIN;
 import static io.ringleader.driver.RequestException.Reason.UNKNOWN;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.it.Ports;
@@ -49,6 +50,26 @@ class StopTest {
         alone.close();
 
         assertThat(reason(command)).isEqualTo(TRY_AGAIN);
+    }
+
+    /** Otherwise a callback that repeats its command until the stop would recurse until its stack overflows. */
+    @Test
+    void theCallbackOfAnOpenCommandSeesThatTheReplicaHasStopped() throws IOException {
+        Replica alone = start(List.of(1L, 2L), new Blobs());
+        CompletableFuture<Void> stopped = alone.stopped();
+        CompletableFuture<Boolean> hasSeenStop = alone.submit(Blobs.put(1, 10)).handle((result, e) -> stopped.isDone());
+        alone.close();
+
+        assertThat(hasSeenStop).succeedsWithin(PATIENCE).isEqualTo(true);
+    }
+
+    @Test
+    void aCallbackOfTheStopMayCloseTheReplica() throws IOException {
+        Replica alone = start(List.of(1L, 2L), new Blobs());
+        CompletableFuture<Void> closedAgain = alone.stopped().thenRun(alone::close);
+        alone.close();
+
+        assertThat(closedAgain).succeedsWithin(PATIENCE);
     }
 
     @Test
@@ -107,7 +128,7 @@ class StopTest {
             }
         }
         closer.join();
-        assertThat(commands).allMatch(CompletableFuture::isDone);
+        Await.until("all have ended", PATIENCE, () -> commands.stream().allMatch(CompletableFuture::isDone));
 
         Blobs restarted = new Blobs();
         startOnlyVoter(restarted);
@@ -131,9 +152,10 @@ class StopTest {
         return replica;
     }
 
-    /** Returns null unless the request has failed. */
+    /** Waits for the end of the request. Returns null unless the request has failed. */
     private static RequestException.Reason reason(CompletableFuture<?> request) {
         return request.handle((result, e) -> e == null ? null : ((RequestException) e).reason())
-                .getNow(null);
+                .orTimeout(PATIENCE.toSeconds(), SECONDS)
+                .join();
     }
 }
