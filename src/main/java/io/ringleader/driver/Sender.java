@@ -24,17 +24,12 @@ final class Sender implements Closeable {
     private static final int CONNECT_MILLIS = 1_000;
     private static final int PINGS_PER_TIMEOUT = 10;
 
-    /**
-     * An outage is logged after this share of the timeout, which is 4 s. The replicas of a group usually start within
-     * that time, and a request's default timeout is longer.
-     */
-    private static final double WARNING_SHARE = 0.4;
-
     private final long to;
     private final Callable<InetSocketAddress> address;
     private final Runnable onConnected;
     private final Threads threads;
     private final int silenceMillis;
+    private final Outage outage;
     private final Mailbox<byte[]> outbox = new Mailbox<>(Frame.MAX_BYTES);
 
     private volatile boolean isClosed;
@@ -47,17 +42,13 @@ final class Sender implements Closeable {
 
     private boolean hasLookupFailed;
 
-    /** Null if the last connection has had a sign of life. */
-    private Long outageBeganNanos;
-
-    private boolean hasLoggedOutage;
-
     Sender(long to, Callable<InetSocketAddress> address, Runnable onConnected, Threads threads, int silenceMillis) {
         this.to = to;
         this.address = address;
         this.onConnected = onConnected;
         this.threads = threads;
         this.silenceMillis = silenceMillis;
+        outage = new Outage(silenceMillis);
     }
 
     void send(byte[] frame) {
@@ -105,23 +96,11 @@ final class Sender implements Closeable {
             return List.of(); // The replica is down. The next frame tries a new connection.
         } finally {
             if (answered == socket) {
-                outageBeganNanos = null;
-                hasLoggedOutage = false;
-            } else if (!isClosed) {
-                onUnreachable(target, problem, beganNanos);
+                outage.end();
+            } else if (!isClosed && outage.recordFailure(beganNanos, System.nanoTime())) {
+                String what = "Replica " + threads.replica() + " cannot reach replica " + to + " at " + target;
+                LOG.log(WARNING, what + ": " + problem + ". If replica " + to + " is running, check this address.");
             }
-        }
-    }
-
-    private void onUnreachable(InetSocketAddress target, String problem, long attemptBeganNanos) {
-        if (outageBeganNanos == null) {
-            outageBeganNanos = attemptBeganNanos;
-        }
-        long outageMillis = (System.nanoTime() - outageBeganNanos) / 1_000_000;
-        if (!hasLoggedOutage && outageMillis >= silenceMillis * WARNING_SHARE) {
-            hasLoggedOutage = true;
-            String what = "Replica " + threads.replica() + " cannot reach replica " + to + " at " + target;
-            LOG.log(WARNING, what + ": " + problem + ". If replica " + to + " is running, check this address.");
         }
     }
 
