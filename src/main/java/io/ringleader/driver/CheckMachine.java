@@ -24,6 +24,10 @@ final class CheckMachine implements AutoCloseable {
         return machine.apply(step.bytes().clone());
     }
 
+    void announce(long index) {
+        machine.beforeApply(index);
+    }
+
     byte[] save() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         machine.save(out);

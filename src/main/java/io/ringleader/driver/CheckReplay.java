@@ -13,9 +13,6 @@ import java.util.function.Supplier;
 
 /** Plays the steps of a {@link StateMachineCheck} at replica A, and later at replica B, which must agree with A. */
 final class CheckReplay {
-    /** If chance decides the bytes of a snapshot, this many snapshots show it with near certainty. */
-    private static final int RELOADS = 64;
-
     private static final long ARRAY_OVERHEAD_BYTES = 48;
 
     /**
@@ -25,7 +22,7 @@ final class CheckReplay {
      * @param returned the machine's own array
      * @param thrown the class of the exception of a query, or null. The message may name an object's address
      */
-    private record Outcome(byte[] bytes, byte[] returned, Class<?> thrown) {
+    record Outcome(byte[] bytes, byte[] returned, Class<?> thrown) {
         static Outcome of(byte[] result) {
             return new Outcome(result == null ? null : result.clone(), result, null);
         }
@@ -61,6 +58,9 @@ final class CheckReplay {
     private CheckFailure playAtA(CheckMachine a) {
         try {
             for (CheckStep step : steps) {
+                if (step.kind() == Kind.COPY) {
+                    a.announce(step.index()); // a read may report the last index, which even a copy advances
+                }
                 atA.add(step.isCall() ? call(a, step) : Outcome.of(step.kind() == Kind.INSTALL ? a.save() : null));
             }
             lastSnapshotOfA = CheckRule.testedBy(steps) == CheckRule.DETERMINISM ? a.save() : null;
@@ -98,7 +98,7 @@ final class CheckReplay {
                 return disagreement(place, describeStep(place) + DETAIL + "B throws " + e, e);
             }
         }
-        if (lastSnapshot != null && holdDifferentStates(lastSnapshotOfA, lastSnapshot)) {
+        if (lastSnapshot != null && CheckSnapshots.showAClock(machines, steps, lastSnapshotOfA, lastSnapshot)) {
             String ending = "both save a snapshot"
                     + DETAIL + "A writes " + quote(lastSnapshotOfA, lastSnapshot)
                     + DETAIL + "B writes " + quote(lastSnapshot, lastSnapshotOfA);
@@ -132,7 +132,7 @@ final class CheckReplay {
         return null;
     }
 
-    private static Outcome call(CheckMachine machine, CheckStep step) {
+    static Outcome call(CheckMachine machine, CheckStep step) {
         try {
             return Outcome.of(machine.call(step));
         } catch (RuntimeException e) {
@@ -149,34 +149,6 @@ final class CheckReplay {
         }
         return DETAIL + firstName + " " + first.describeBeside(second) + DETAIL + secondName + " "
                 + second.describeBeside(first);
-    }
-
-    /**
-     * Different bytes prove nothing: {@code save} may choose an order by chance and compress it, or write the date. So new
-     * machines load each snapshot and save it again. The states differ only if each snapshot always gives the same bytes,
-     * and these bytes are not those of the other snapshot in another order.
-     */
-    private boolean holdDifferentStates(byte[] first, byte[] second) {
-        if (Arrays.equals(first, second)) {
-            return false;
-        }
-        byte[][] savedAgain = new byte[2][];
-        for (int i = 0; i < RELOADS; i++) {
-            int which = Integer.bitCount(i) % 2; // no period, so a clock or a counter cannot follow the turns
-            try (CheckMachine machine = new CheckMachine(machines)) {
-                machine.load(which == 0 ? first : second);
-                byte[] saved = machine.save();
-                Arrays.sort(saved);
-                boolean isUnstable = savedAgain[which] != null && !Arrays.equals(saved, savedAgain[which]);
-                if (isUnstable || Arrays.equals(saved, savedAgain[1 - which])) {
-                    return false;
-                }
-                savedAgain[which] = saved;
-            } catch (Exception | AssertionError e) {
-                return false; // the rule for restarts reports this mistake
-            }
-        }
-        return true;
     }
 
     /** Returns about how much memory this object keeps for B. */

@@ -24,7 +24,8 @@ enum CheckRule {
             "two replicas disagree after the same calls",
             "The state and the results must depend only on the commands.",
             "Use no clock, random number, static field or identity hash code. Put times and random\n"
-                    + "numbers into the command. Keep local timers and metrics out of results and snapshots."),
+                    + "numbers into the command. Keep local timers and metrics out of results and snapshots.\n"
+                    + "If both snapshots hold the same state, let save write it in a sorted order."),
     QUERY(
             "two replicas disagree after only one has answered a question",
             "query must change nothing.",
@@ -43,10 +44,12 @@ enum CheckRule {
             "load must replace the whole state, even in a used machine.",
             "Let load first clear each collection and cache, and set each field."),
     COPY(
-            "the machine has not recognized a repeated command",
-            "A copy of a command must change nothing, and must return the result of the original.",
-            "Give each command a client id and a number. Remember the last number and result of each\n"
-                    + "client. If a number is not higher, only return this result (section 8 of the Raft paper)."),
+            "a repeated command has changed the state or returned another result",
+            "A copy of a command must change nothing. An immediate copy must return the original's result.",
+            "Give each command a client id and a number. A client must wait for each result before it\n"
+                    + "uses its next number. Remember the last number and result of each client. If a number is\n"
+                    + "not higher, only return this result (section 8 of the Raft paper). An answer such as\n"
+                    + "\"duplicate\" is not enough, because after UNKNOWN the client gets only the copy's result."),
     RESTART_AND_COPY(
             "after a restart, the machine has not recognized a repeated command",
             "A machine must recognize a copy of a command even after load.",

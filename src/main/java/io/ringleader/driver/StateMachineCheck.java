@@ -21,11 +21,17 @@ import java.util.function.Supplier;
  * plays your script with 100 seeds, first without a fault, and then with each of these faults at one of two replicas.
  * Both replicas must return the same bytes for each call.
  *
- * <p>A machine may keep local timers and metrics, if they change no result and {@code load} does not restore them. Equal
- * states may have different snapshots.
+ * <p>Equal states may have different snapshots. A machine may keep local timers and metrics, but no result may depend
+ * on them. The check treats all that {@code load} restores as replicated state, so leave timers and metrics out of the
+ * snapshot.
  *
- * <p>The check finds only mistakes that your script reaches. It also misses a clock that is only compared with a distant
- * deadline, and an order that differs only between Java processes, such as the order of {@code Set.of}.
+ * <p>The check finds only mistakes that your script reaches. It also misses:
+ *
+ * <ul>
+ *   <li>a clock that is only compared with a distant deadline;
+ *   <li>a random number, a static field or a clock finer than milliseconds, if no result shows it;
+ *   <li>an order that differs only between Java processes, such as the order of {@code Set.of}.
+ * </ul>
  */
 public final class StateMachineCheck {
     /** Even a clock that counts seconds moves in this time. */
@@ -41,7 +47,7 @@ public final class StateMachineCheck {
          * earlier results, and the script may assert what it expects of them.
          *
          * @param random draw all choices from it, so that each run of the check is the same
-         * @param group begins with a new machine
+         * @param group begins with a new machine, so declare counters such as client numbers inside the script
          * @throws Exception fails the check
          */
         void run(Random random, Group group) throws Exception;
@@ -56,7 +62,8 @@ public final class StateMachineCheck {
          * Returns the result of {@link StateMachine#apply}, for a command that your program repeats after
          * {@code UNKNOWN}. The log may then have a copy of the command, even behind later commands. The copy must change
          * no later result. If the copy is the next command, it must return the same result as the original, because
-         * your program gets the result of the copy.
+         * your program gets the result of the copy. A read may report the index of the copy: the replica without the
+         * copy gets this index by {@link StateMachine#beforeApply}, without a call of {@code apply}.
          */
         byte[] submitUntilKnown(byte[] command);
 

@@ -130,6 +130,23 @@ class PlantedMistakesTest {
     }
 
     @Test
+    void aMachineThatAnswersDuplicateIsToldWhyThisIsNotEnough() {
+        class Refusing extends Register {
+            @Override
+            public byte[] apply(byte[] command) {
+                String result = value.length == 0 ? "done" : "duplicate";
+                value = command;
+                return result.getBytes(UTF_8);
+            }
+        }
+        AssertionError error = failure(Refusing::new, (random, group) -> group.submitUntilKnown(new byte[1]));
+
+        assertThat(error)
+                .hasMessageContaining("\"duplicate\" is not enough, because")
+                .hasMessageEndingWith("the copy returns \"duplicate\"");
+    }
+
+    @Test
     void aLongResultIsShownWhereItDiffers() {
         class Truncating extends Register {
             @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -115,6 +116,44 @@ class RightMachinesTest {
         });
     }
 
+    @Test
+    void readsThatReportTheLogIndexPass() {
+        class Revised extends Register {
+            private long revision;
+
+            @Override
+            public void beforeApply(long index) {
+                revision = index;
+            }
+
+            @Override
+            public byte[] query(byte[] question) {
+                return (value.length + " at revision " + revision).getBytes(UTF_8);
+            }
+
+            @Override
+            public void save(OutputStream out) throws IOException {
+                new DataOutputStream(out).writeLong(revision);
+                super.save(out);
+            }
+
+            @Override
+            public void load(InputStream in) throws IOException {
+                revision = new DataInputStream(in).readLong();
+                super.load(in);
+            }
+        }
+        assertPasses(Revised::new, (random, group) -> {
+            group.submitUntilKnown(new byte[1]);
+            group.read(new byte[0]);
+        });
+    }
+
+    @Test
+    void aCompressedRandomOrderThatLoadKeepsPasses() {
+        assertPasses(ShuffledNames::new, Names::script);
+    }
+
     @ParameterizedTest(name = "compressed: {0}")
     @ValueSource(booleans = {false, true})
     void snapshotsInARandomOrderPass(boolean isCompressed) {
@@ -221,6 +260,40 @@ class RightMachinesTest {
         public void load(InputStream in) throws IOException {
             super.load(in);
             deadlineNanos = System.nanoTime() + 1_000_000;
+        }
+    }
+
+    /** Keeps a set of names in a list, whose order is random and changes no result. */
+    private static final class ShuffledNames implements StateMachine {
+        private final List<String> names = new ArrayList<>();
+
+        @Override
+        public byte[] apply(byte[] name) {
+            if (!names.remove(new String(name, UTF_8))) {
+                names.add(new String(name, UTF_8));
+                Collections.shuffle(names);
+            }
+            return query(name);
+        }
+
+        @Override
+        public byte[] query(byte[] name) {
+            return (names.contains(new String(name, UTF_8)) + " of " + names.size()).getBytes(UTF_8);
+        }
+
+        @Override
+        public void save(OutputStream stream) throws IOException {
+            try (OutputStream out = new GZIPOutputStream(stream)) {
+                out.write(String.join("\n", names).getBytes(UTF_8));
+            }
+        }
+
+        @Override
+        public void load(InputStream stream) throws IOException {
+            try (InputStream in = new GZIPInputStream(stream)) {
+                names.clear();
+                new String(in.readAllBytes(), UTF_8).lines().forEach(names::add);
+            }
         }
     }
 

@@ -40,16 +40,16 @@ public final class Tickets implements StateMachine {
     private static Replica start(long id, String directory, int firstPort) throws IOException {
         return Replica.start(
                 Path.of(directory, "replica-" + id),
-                Created.voter(id, List.of(1L, 2L, 3L)),
-                replica -> new InetSocketAddress("127.0.0.1", firstPort + (int) replica - 1),
+                Created.voter(id, List.of(101L, 102L, 103L)),
+                replica -> new InetSocketAddress("127.0.0.1", firstPort + (int) replica - 101),
                 new Tickets());
     }
 
     public static void main(String[] arguments) throws IOException {
         int port = Integer.parseInt(arguments[1]);
-        try (Replica one = start(1, arguments[0], port);
-                Replica two = start(2, arguments[0], port);
-                Replica three = start(3, arguments[0], port)) {
+        try (Replica one = start(101, arguments[0], port);
+                Replica two = start(102, arguments[0], port);
+                Replica three = start(103, arguments[0], port)) {
             for (Replica replica : List.of(one, two, three)) {
                 byte[] result = replica.submit("Ada".getBytes(UTF_8)).join();
                 System.out.println(new String(result, UTF_8));
