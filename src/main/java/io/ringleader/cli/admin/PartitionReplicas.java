@@ -18,7 +18,7 @@ final class PartitionReplicas {
      *
      * @param client empty if the node has left the ring, and was not asked
      * @param zone empty if the node has no zone, or has left the ring
-     * @param role see "The where command" in docs/monitoring.md
+     * @param role the help of {@link WhereCommand} explains the roles
      * @param leaving whether the ring wants no replica on this node
      * @param problem why the node is down
      */

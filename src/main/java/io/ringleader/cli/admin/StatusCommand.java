@@ -23,9 +23,19 @@ import picocli.CommandLine.Option;
         name = "status",
         description = {
             "Shows which nodes are up, which node leads each partition, and which replicas lag behind.",
-            "Exit code: 0 if all nodes are up with working disks and all partitions can be read and written, otherwise 1.",
-            "It is also 1 if FILE describes another ring than the ring in force, unless FILE has a lower version.",
-            "After a recovery, it is 1 while former members run as another cluster and reach this cluster."
+            "Like all commands, it takes the leader of the highest term. If that term has no leader, an earlier"
+                    + " leader counts only while a majority still follows it.",
+            "Exit code: 0 if all of this is true, otherwise 1:",
+            "- All nodes and all partitions serve.",
+            "- All disks work, and none is full or nearly full.",
+            "- No replica differs from the other replicas.",
+            "- No former member is trying to connect after it missed a recovery.",
+            "- No repartition is unfinished, and no running node has missed one.",
+            "- All nodes that answer belong to one cluster.",
+            "- FILE describes the ring in force, or has a lower ring.version.",
+            "If nodes of unrelated clusters answer, only the cluster that has all its leaders counts, and the other"
+                    + " nodes count as down. If no cluster or several clusters have all their leaders, the command"
+                    + " only names the nodes of each cluster, and --json has no partitions."
         },
         mixinStandardHelpOptions = true)
 public final class StatusCommand extends Subcommand {

@@ -19,6 +19,14 @@ import picocli.CommandLine.Parameters;
         description = {
             "Shows the partition of a key, its replicas, and its leader.",
             "Without --config or --node, it uses " + WhereCommand.LOCAL_FILE + ", which \"ringleader local\" writes.",
+            "With --node, name at least one node that has a replica of the key.",
+            "A replica is a leader, follower, candidate or pre-candidate, or:",
+            "- learner: it does not vote, usually because it still copies the data.",
+            "- deposed leader: it claims to lead, but another replica has a higher term.",
+            "- no replica yet: the ring wants a replica on this node, but it has none.",
+            "- down: the node does not answer, or must not serve. The reason follows.",
+            "- not asked: no --node names this node.",
+            "During a change of the ring, \"leaving\" marks each replica that the new ring does not want.",
             "Exit code: 0 if it finds a leader, otherwise 1."
         },
         mixinStandardHelpOptions = true)
