@@ -1,24 +1,8 @@
 package io.ringleader.store.command;
 
 /**
- * Appends commands to a batch. The layout is {@code u8 op | u8 keyLength | key | operands}. This table lists the
- * operands of each command in their order. All numbers are big-endian:
- *
- * <pre>
- * GET, DELETE, LOOK        -
- * GAT, TOUCH               i64 exptime
- * SET, ADD, REPLACE        u32 clientFlags, i64 exptime, i32 valueLength, value
- * CAS                      u32 clientFlags, i64 exptime, u64 cas, i32 valueLength, value
- * APPEND, PREPEND          i32 valueLength, value
- * INCR, DECR               u64 delta
- * EVICT                    u64 cas
- * FLUSH_ALL (no key)       i64 exptime
- * FLUSH_CACHE (no key)     i64 exptime, i32 length, {@link CachePrefixes#encode prefixes}
- * RING (no key)            i64 version, i32 valueLength, value
- * DIGEST (no key)          i64 index, i32 valueLength, value: i64 server, i64 hash, i32 format; see {@link StateDigest}
- * </pre>
- *
- * <p>{@link ItemCommand} writes the general operations, and {@link TransactionCommands} the entries of transactions.
+ * Appends commands to a batch. "Command" in docs/formats.md has their layout. {@link ItemCommand} writes the general
+ * operations, and {@link TransactionCommands} the entries of transactions.
  *
  * <p>{@code exptime} says when an item expires, as in the memcached protocol. 0 means never. A number from 1 to 2592000
  * (30 days) means so many seconds from now, and "now" is the time stamped on the entry. A larger number is a Unix time

@@ -1,21 +1,8 @@
 package io.ringleader.store.command;
 
 /**
- * Builds a fetch, store, remove or arithmetic command, option by option, and appends it to a batch. The layout is
- * {@code u8 op | u8 keyLength | key | u16 options | operands}. The operands follow in the order of this table, with
- * big-endian numbers. An operand is present only for the command or option in the right column:
- *
- * <pre>
- * u8  mode, u32 clientFlags     STORE; the mode is the code of SET, ADD, REPLACE, APPEND or PREPEND
- * u64 cas                       COMPARE
- * u64 cas                       NEW_CAS
- * i64 exptime                   TOUCH
- * i64 exptime                   VIVIFY
- * i64 exptime                   RECACHE
- * u64 delta                     ARITHMETIC
- * u64 initial number            ARITHMETIC with VIVIFY
- * i32 valueLength, value        STORE
- * </pre>
+ * Builds a fetch, store, remove or arithmetic command, option by option, and appends it to a batch. "Command" in
+ * docs/formats.md has the layout.
  *
  * <p>The same command can be written more than once. The methods that begin a command reset the options. This class is
  * not thread-safe.

@@ -5,34 +5,10 @@ import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultBits;
 import io.ringleader.store.command.ResultReader;
-import io.ringleader.store.command.Vote;
 import io.ringleader.store.item.Item;
 import io.ringleader.store.item.ItemDraft;
 
-/**
- * Appends results, in the order of their commands. A result begins with {@code u8 code}. This table shows what follows
- * each code. All numbers are big-endian:
- *
- * <pre>
- * VALUE      u8 keyLength, key, u32 clientFlags, u64 cas, i32 valueLength, value
- * NUMBER     u64 number
- * NEEDS_LOG  u8 bits, u8 keyLength, key, u32 seconds since the last access
- * ITEM       u8  bits, see {@link ResultBits}
- *            u8  keyLength (0 if not the result of a fetch), key
- *            u32 clientFlags
- *            u64 cas
- *            i64 seconds until it expires, rounded up; -1 = never
- *            i32 length of the value
- *            u32 seconds since the last access, a hint like {@link ResultBits#HIT_BEFORE}
- *            u64 number                     if NUMBER
- *            i32 valueLength, value         if VALUE
- * VOTE       u8 {@link Vote}, i32 index of the part or command that is the reason for it; -1 = none
- * LOOKED     u8 keyLength, key, u32 clientFlags, u64 cas, i64 expiresAtMillis (0 = never), u8 attributes
- *            i32 valueLength, value
- * RAN        i32 length, results
- * others     nothing
- * </pre>
- */
+/** Appends results, in the order of their commands. "Results" in docs/formats.md has their layout. */
 public final class ResultWriter {
     private static final int VALUE_FIXED_BYTES = 1 + 1 + Integer.BYTES + Long.BYTES + Integer.BYTES;
 
