@@ -16,7 +16,12 @@ mkdir -p "$root/bin" "$root/lib" "$root/share/bash-completion/completions"
 cp bin/ringleader "$root/bin/"
 cp "$jar" "$root/lib/ringleader.jar"
 cp -r LICENSE README.md CHANGELOG.md SECURITY.md docs "$root/"
-# Links to the sources become plain text, because the packages lack most of these files.
+# The page on libraries tells users to copy from the samples that it links, so the samples go into the manual.
+sample='\.\./(src/lab/clients/failover|deploy)/([[:alnum:]_]+\.[a-z]+)'
+mkdir "$root/docs/samples"
+grep -oE "$sample" docs/libraries.md | while read -r file; do cp "docs/$file" "$root/docs/samples/"; done
+sed -i -E "s#$sample#samples/\\2#g" "$root/docs/libraries.md"
+# Other links to the sources become plain text, because the packages lack most of these files.
 sed -i -z -E 's#\[([^][]*)\]\((\.\./)?(src/|jepsen/|deploy/|CONTRIBUTING)[^)]*\)#\1#g' "$root"/*.md "$root"/docs/*.md
 cp src/main/resources/META-INF/licenses/libraries.txt "$root/LICENSE-libraries"
 cp -r deploy/prometheus deploy/grafana "$root/share/"

@@ -122,6 +122,9 @@ class PackageIT {
     /** Messages of the program name docs/operations.md. No link of the manual may be dead. */
     private static void requireManual(Path root) throws IOException {
         assertThat(root.resolve("docs/operations.md")).exists();
+        assertThat(root.resolve("docs/libraries.md"))
+                .content()
+                .contains("(samples/pymemcache_client.py)", "(samples/haproxy.cfg)");
         try (Stream<Path> files = Files.walk(root)) {
             for (Path page :
                     files.filter(file -> file.toString().endsWith(".md")).toList()) {
