@@ -27,6 +27,8 @@ import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -126,6 +128,30 @@ class RingletIT {
         readAllKeys();
         RecordingClient.assertLinearizable(history);
         assertThat(get("hits", "likes")).isEqualTo(Map.of("hits", "only in a snapshot", "likes", large));
+    }
+
+    /** "make ringlet" of release 1.1.0 has written the files, for the commands set visits, incr visits, set a and set b. */
+    @Test
+    void theDirectoriesOfRelease110KeepTheirItemsAndTheirIds() throws IOException {
+        try (ZipFile zip = new ZipFile("src/test/resources/ringlet/data-1.1.0.zip")) {
+            for (ZipEntry entry : zip.stream().toList()) {
+                Path file = directory.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip.getInputStream(entry), file);
+            }
+        }
+
+        startAll();
+
+        setUntilStored("b", "new");
+        assertThat(get("visits", "a", "b")).isEqualTo(Map.of("visits", "2", "a", "hi", "b", "new"));
+        try (SocketClient telnet = connect(1)) {
+            Await.untilPasses(
+                    "a node leads partition 1",
+                    PATIENCE,
+                    () -> assertThat(telnet.command("where visits"))
+                            .matches("partition 1, nodes \\[3, 4, 5], leader node [345]"));
+        }
     }
 
     @Test

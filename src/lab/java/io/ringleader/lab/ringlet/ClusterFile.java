@@ -39,11 +39,7 @@ final class ClusterFile {
 
     /** Other ids would give another ring, and Ringlet cannot move data. So the first start notes the ids. */
     static void requireSameIds(List<Node> nodes, Path directory) throws IOException {
-        if (Files.exists(directory.resolve("node-ids"))) {
-            throw new IOException(directory + " is from an earlier Ringlet, whose replicas had other ids. Delete the"
-                    + " directories of all nodes. For \"make ringlet\", delete target/ringlet.");
-        }
-        Path note = Files.createDirectories(directory).resolve("nodes");
+        Path note = Files.createDirectories(directory).resolve(isOld(directory) ? "node-ids" : "nodes");
         String ids = ids(nodes).toString();
         String firstIds = Files.exists(note) ? Files.readString(note) : "";
         if (firstIds.isEmpty()) {
@@ -52,6 +48,11 @@ final class ClusterFile {
             throw new IOException(directory + " belongs to a cluster of the nodes " + firstIds + ", not " + ids
                     + ". Ringlet cannot add or remove a node.");
         }
+    }
+
+    /** Whether release 1.1.0 or earlier has created the directory. Those releases gave the note another name. */
+    static boolean isOld(Path directory) {
+        return Files.exists(directory.resolve("node-ids")) && !Files.exists(directory.resolve("nodes"));
     }
 
     private static List<Long> ids(List<Node> nodes) {

@@ -33,8 +33,12 @@ final class Replicas {
 
     private final Map<Integer, Replica> byPartition = new HashMap<>();
 
+    /** In an old directory, each replica has the id of its node. A replica keeps its id for life. */
+    private final boolean hasOldIds;
+
     /** @param onFailure hears if a replica stops, for example because its disk is full */
     Replicas(Ring ring, Node self, Path directory, Consumer<Throwable> onFailure) throws IOException {
+        hasOldIds = ClusterFile.isOld(directory);
         for (int partition = 0; partition < Ring.PARTITIONS; partition++) {
             if (ring.nodesOf(partition).contains(self)) {
                 Replica replica = start(ring, self, partition, directory.resolve("partition-" + partition));
@@ -45,15 +49,23 @@ final class Replicas {
     }
 
     /** After a restart, the replica loads its snapshot into the empty {@link Partition}, and applies the later entries. */
-    private static Replica start(Ring ring, Node self, int partition, Path directory) throws IOException {
+    private Replica start(Ring ring, Node self, int partition, Path directory) throws IOException {
         Map<Long, Node> voters =
-                ring.nodesOf(partition).stream().collect(toMap(node -> node.replicaId(partition), node -> node));
+                ring.nodesOf(partition).stream().collect(toMap(node -> replicaId(node, partition), node -> node));
         // The first record of the log names this replica, and all voters of its group.
         Created identity = Created.voter(
-                self.replicaId(partition), voters.keySet().stream().sorted().toList());
+                replicaId(self, partition), voters.keySet().stream().sorted().toList());
         LongFunction<InetSocketAddress> addresses = id -> voters.get(id).raftAddress(partition);
         Settings settings = new Settings(TIMING, REQUEST_TIMEOUT, SNAPSHOT_AFTER_LOG_BYTES);
         return Replica.start(directory, identity, addresses, new Partition(Ringlet::log), settings);
+    }
+
+    private long replicaId(Node node, int partition) {
+        return hasOldIds ? node.id() : node.replicaId(partition);
+    }
+
+    private long nodeId(long replicaId) {
+        return hasOldIds ? replicaId : Node.idOf(replicaId);
     }
 
     /**
@@ -72,9 +84,9 @@ final class Replicas {
     }
 
     /** Right after a failure, a replica may still name the old leader. */
-    private static String describe(int partition, Replica.Status status) {
-        String leader = status.leader() == 0 ? "unknown" : "node " + Node.idOf(status.leader());
+    private String describe(int partition, Replica.Status status) {
+        String leader = status.leader() == 0 ? "unknown" : "node " + nodeId(status.leader());
         return "partition " + partition + ", nodes "
-                + status.voters().stream().map(Node::idOf).sorted().toList() + ", leader " + leader;
+                + status.voters().stream().map(this::nodeId).sorted().toList() + ", leader " + leader;
     }
 }

@@ -64,12 +64,25 @@ class NodesTest {
     }
 
     @Test
-    void aDirectoryOfAnEarlierRingletIsRefusedWithAdvice(@TempDir Path directory) throws IOException {
+    void anOldDirectoryStaysOldAndKeepsItsNodes(@TempDir Path directory) throws IOException {
         Files.writeString(directory.resolve("node-ids"), "[1, 2, 3]");
 
+        ClusterFile.requireSameIds(LocalPartitions.nodes(3), directory);
+
+        assertThat(ClusterFile.isOld(directory)).isTrue();
         assertThatIOException()
-                .isThrownBy(() -> ClusterFile.requireSameIds(LocalPartitions.nodes(3), directory))
-                .withMessageContainingAll("earlier Ringlet", "delete target/ringlet");
+                .isThrownBy(() -> ClusterFile.requireSameIds(LocalPartitions.nodes(4), directory))
+                .withMessageContaining("[1, 2, 3], not [1, 2, 3, 4]");
+    }
+
+    /** An old release writes its note before the library refuses the directory. */
+    @Test
+    void aNewDirectoryStaysNewAfterAnOldReleaseHasTriedIt(@TempDir Path directory) throws IOException {
+        ClusterFile.requireSameIds(LocalPartitions.nodes(3), directory);
+
+        Files.writeString(directory.resolve("node-ids"), "[1, 2, 3]");
+
+        assertThat(ClusterFile.isOld(directory)).isFalse();
     }
 
     @Test
