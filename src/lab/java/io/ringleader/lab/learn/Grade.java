@@ -114,10 +114,12 @@ final class Grade {
                 .findFirst();
     }
 
+    /** A student's Raft may also have classes named Store and Sessions, but only that Raft has Node.java in "src". */
     private static Optional<Path> ringletSources(Path folder) {
         return Stream.of(folder.resolve(MakeRinglet.FOLDER), folder)
                 .map(project -> project.resolve("src"))
                 .filter(each -> Files.exists(each.resolve("Store.java")) && Files.exists(each.resolve("Sessions.java")))
+                .filter(each -> !Files.exists(each.resolve("Node.java")))
                 .findFirst();
     }
 

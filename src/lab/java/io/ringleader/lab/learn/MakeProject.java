@@ -31,10 +31,10 @@ final class MakeProject {
 
     /** @param classes a new or empty directory for the classes of the judge */
     static void write(Path directory, Path classes) throws IOException {
-        Path sources = Files.createDirectories(directory.resolve("src"));
         List<String> pages = List.of(
                 "-C", "src/lab/resources", "io/ringleader/lab/trace", "-C", "src/main/resources", "io/ringleader/page");
         writeJudge("io.ringleader.lab.project.Judge", List.of(), pages, directory, classes);
+        Path sources = Files.createDirectories(directory.resolve("src"));
         for (String name : List.of("Node.java", "Election.java", "Replication.java")) {
             Files.copy(Path.of("src/lab/course/project", name), sources.resolve(name));
         }
@@ -42,13 +42,15 @@ final class MakeProject {
     }
 
     /**
-     * Writes judge.jar, with the main class and all classes that it needs.
+     * Writes judge.jar, with the main class and all classes that it needs. If they do not compile, it creates no
+     * directory, which the next call of {@code make project} would take for a student's work.
      *
      * @param moreSources the files of further classes
      * @param resources further arguments for the tool "jar"
      */
     static void writeJudge(
-            String mainClass, List<Path> moreSources, List<String> resources, Path directory, Path classes) {
+            String mainClass, List<Path> moreSources, List<String> resources, Path directory, Path classes)
+            throws IOException {
         run(
                 "javac",
                 List.of("--release", "17", "-proc:none", "-encoding", "UTF-8", "-g", "-parameters"),
@@ -56,6 +58,7 @@ final class MakeProject {
                 List.of("-sourcepath", "src/lab/java" + File.pathSeparator + "src/main/java"),
                 List.of("src/lab/java/" + mainClass.replace('.', '/') + ".java"),
                 moreSources);
+        Files.createDirectories(directory);
         run(
                 "jar",
                 List.of("--create", "--file", directory.resolve("judge.jar").toString()),

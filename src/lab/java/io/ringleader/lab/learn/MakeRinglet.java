@@ -38,18 +38,23 @@ final class MakeRinglet {
 
     /** @param classes a new or empty directory for the classes of the judge */
     static void write(Path directory, Path classes) throws IOException {
-        writeGiven(directory.resolve("given"));
-        writeAll(read(COURSE.resolve("src")), directory.resolve("src"));
+        Map<String, String> given = given(); // first, so that an edit that no longer fits leaves no folder behind
         List<Path> library = List.of(Path.of("src/main/java/io/ringleader/driver/Replica.java"));
         MakeProject.writeJudge("io.ringleader.lab.ringletjudge.RingletJudge", library, List.of(), directory, classes);
+        writeAll(given, directory.resolve("given"));
+        writeAll(read(COURSE.resolve("src")), directory.resolve("src"));
         Files.copy(Path.of("docs/build-ringlet.md"), directory.resolve("README.md"));
     }
 
     static void writeGiven(Path directory) throws IOException {
+        writeAll(given(), directory);
+    }
+
+    private static Map<String, String> given() throws IOException {
         Map<String, String> sources = ringlet();
         sources.keySet().removeAll(read(COURSE.resolve("src")).keySet());
         sources.putAll(read(COURSE.resolve("given")));
-        writeAll(Edits.apply(COURSE.resolve("given.edits"), sources), directory);
+        return Edits.apply(COURSE.resolve("given.edits"), sources);
     }
 
     /** Returns Ringlet's sources by the names of their files. Like the student's classes, they are in no package. */

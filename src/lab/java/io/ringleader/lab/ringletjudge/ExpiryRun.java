@@ -232,7 +232,7 @@ final class ExpiryRun {
 
     private long version(String key) {
         String header = newest.read(Verb.GETS, key).split("\r\n")[0];
-        return header.isEmpty() ? 0 : Long.parseLong(header.substring(header.lastIndexOf(' ') + 1));
+        return header.isEmpty() ? 0 : Long.parseUnsignedLong(header.substring(header.lastIndexOf(' ') + 1));
     }
 
     // ---- the promises

@@ -14,18 +14,18 @@ final class MemcachedModel {
     /** Any text may follow. */
     private static final String ERROR = "CLIENT_ERROR";
 
-    private static final Pattern VERSION = Pattern.compile("VALUE \\S+ \\d+ \\d+ (\\d{1,18})\r\n");
-    private static final long NOT_SEEN = -1;
+    private static final Pattern VERSION = Pattern.compile("VALUE \\S+ \\d+ \\d+ (\\S+)\r\n");
+    private static final String NOT_SEEN = "VERSION";
 
     /** @param paddedLength after an incr, memcached keeps the length of the value by spaces. A store may do so, too */
-    private record Item(long flags, String value, int paddedLength, long version) {}
+    private record Item(long flags, String value, int paddedLength, String version) {}
 
     private final Map<String, Item> items = new HashMap<>();
     private final Set<String> usedVersions = new HashSet<>();
 
     /** Returns 1 for a missing key. */
     long version(String key) {
-        return items.containsKey(key) ? items.get(key).version() : 1;
+        return items.containsKey(key) ? Long.parseUnsignedLong(items.get(key).version()) : 1;
     }
 
     void checkWrite(Call call, String reply) {
@@ -50,7 +50,7 @@ final class MemcachedModel {
         if (old != null && call.verb() == Verb.ADD) {
             return "NOT_STORED";
         }
-        if (call.verb() == Verb.CAS && call.number() != old.version()) {
+        if (call.verb() == Verb.CAS && call.number() != version(call.key())) {
             return "EXISTS";
         }
         if (call.verb() == Verb.DELETE) {
@@ -63,7 +63,7 @@ final class MemcachedModel {
                     new Item(call.flags(), call.value(), call.value().length(), NOT_SEEN));
             return "STORED";
         }
-        if (!old.value().matches("\\d{1,20}") || new BigInteger(old.value()).bitLength() > Long.SIZE) {
+        if (!isUnsigned(old.value())) {
             return ERROR;
         }
         String sum = Long.toUnsignedString(Long.parseUnsignedLong(old.value()) + call.number());
@@ -85,8 +85,8 @@ final class MemcachedModel {
             throw new Damage("The item %s is lost: %s returns nothing.", key, read);
         }
         Matcher header = VERSION.matcher(reply);
-        long version = header.lookingAt() ? Long.parseLong(header.group(1)) : NOT_SEEN;
-        String suffix = verb == Verb.GET ? "" : " " + (version == NOT_SEEN ? "VERSION" : version);
+        String version = header.lookingAt() ? header.group(1) : NOT_SEEN;
+        String suffix = verb == Verb.GET ? "" : " " + version;
         String padded =
                 item.value() + " ".repeat(item.paddedLength() - item.value().length());
         String expected = block(key, item.flags(), suffix, item.value());
@@ -99,19 +99,28 @@ final class MemcachedModel {
         }
     }
 
-    private void checkVersion(String key, Item item, long version) {
-        if (item.version() != NOT_SEEN && version != item.version()) {
+    private void checkVersion(String key, Item item, String version) {
+        if (!isUnsigned(version)) {
             throw new Damage(
-                    "The version of %s went from %d to %d, although the item was not written. So a right cas fails.",
+                    "gets %s returns the version %s, but a cas can name only an unsigned number of 64 bits.",
+                    key, Story.quote(version));
+        }
+        if (!item.version().equals(NOT_SEEN) && !version.equals(item.version())) {
+            throw new Damage(
+                    "The version of %s went from %s to %s, although the item was not written. So a right cas fails.",
                     key, item.version(), version);
         }
-        if (item.version() == NOT_SEEN && !usedVersions.add(key + " " + version)) {
+        if (item.version().equals(NOT_SEEN) && !usedVersions.add(key + " " + version)) {
             throw new Damage(
-                    "After the write, %s has the version %d again. So a cas with this old version would overwrite"
+                    "After the write, %s has the version %s again. So a cas with this old version would overwrite"
                             + " a write that its client has never seen.",
                     key, version);
         }
         items.put(key, new Item(item.flags(), item.value(), item.paddedLength(), version));
+    }
+
+    private static boolean isUnsigned(String text) {
+        return text.matches("\\d{1,20}") && new BigInteger(text).bitLength() <= Long.SIZE;
     }
 
     private static String block(String key, long flags, String version, String value) {

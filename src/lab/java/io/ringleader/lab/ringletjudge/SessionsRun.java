@@ -1,6 +1,7 @@
 package io.ringleader.lab.ringletjudge;
 
 import io.ringleader.lab.ringletjudge.Call.Verb;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -108,8 +109,8 @@ final class SessionsRun {
 
     private void open(int router) {
         String reply = commit(Call.of(Verb.OPEN_SESSION, KEY), "");
-        if (!reply.matches("[1-9]\\d{0,17}")) {
-            throw new Damage("open returns %s, but a router needs a number from 1 on.", Story.quote(reply));
+        if (!reply.matches("[1-9]\\d*") || new BigInteger(reply).bitLength() >= Long.SIZE) {
+            throw new Damage("open returns %s, but a router needs a positive long.", Story.quote(reply));
         }
         Session session = new Session(Long.parseLong(reply), log.size());
         if (sessions.stream().anyMatch(other -> other.number == session.number)) {

@@ -65,4 +65,17 @@ class ProjectTest {
         assertThat(stages).extracting(Grade.Result::points).containsExactly(15, 0, 0);
         assertThat(stages.get(1).problem().orElseThrow()).contains("fails with seed", "Figure 8");
     }
+
+    @Test
+    void aRaftWithClassesNamedStoreAndSessionsIsNotGradedAsRinglet(@TempDir Path student, @TempDir Path work)
+            throws IOException, InterruptedException {
+        Path sources = Files.createDirectories(student.resolve("src"));
+        for (String name : List.of("Node", "Store", "Sessions")) {
+            Files.writeString(sources.resolve(name + ".java"), "class " + name + " {}");
+        }
+
+        assertThat(Grade.of(student, work, Duration.ofMinutes(1)).exercises())
+                .extracting(Grade.Result::name)
+                .containsExactly("project-1", "project-2", "project-3");
+    }
 }

@@ -48,6 +48,14 @@ class RingletJudgeTest {
                         STORE,
                         "Item old = items.get(command.key());",
                         "version *= 7; Item old = items.get(command.key());"),
+                largeVersions(1),
+                largeVersions(4),
+                right(
+                        2,
+                        "session numbers of 19 digits",
+                        "Sessions.java",
+                        "table.put(logIndex,",
+                        "logIndex = Long.MAX_VALUE - logIndex; table.put(logIndex,"),
                 right(
                         2,
                         "a copy counts as a use",
@@ -96,8 +104,25 @@ class RingletJudgeTest {
                                 + " && (old == null || old.lifetime() == 0)) alarms.cancel(command.key());"));
     }
 
+    private static RingletSolution largeVersions(int stage) {
+        return right(
+                stage,
+                "versions use all 64 bits",
+                STORE,
+                "Item old = items.get(command.key());",
+                "version *= 0x9E3779B97F4A7C15L; Item old = items.get(command.key());",
+                "\" \" + item.version()",
+                "\" \" + Long.toUnsignedString(item.version())");
+    }
+
     static Stream<RingletSolution> wrongStores() {
         return Stream.of(
+                wrong(
+                        1,
+                        "negative versions",
+                        "only an unsigned number",
+                        "\" \" + item.version()",
+                        "\" -\" + item.version()"),
                 wrong(
                         1,
                         "add overwrites",
