@@ -140,7 +140,10 @@ final class Nodes implements AutoCloseable {
         while (!condition.holds()) {
             checkProcesses();
             if (System.nanoTime() - endNanos > 0) {
-                throw new Damage("%s. The judge has waited for %d s.", complaint.get(), PATIENCE.toSeconds());
+                throw new Damage(
+                        "%s. The judge has waited for %d s.%n  If your machine is overloaded, let the judge wait longer:"
+                                + " java -Dringlet.patience=%d -jar judge.jar ...",
+                        complaint.get(), PATIENCE.toSeconds(), 5 * PATIENCE.toSeconds());
             }
             Thread.sleep(20);
         }

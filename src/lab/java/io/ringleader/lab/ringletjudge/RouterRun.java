@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,7 @@ final class RouterRun {
             new Faults("with dead and hanging nodes", List.of(Health.DEAD, Health.HANGING), false),
             new Faults("with lost answers", List.of(Health.LOSING, Health.DEAD), false),
             new Faults("with slow nodes and late requests", List.of(Health.SLOW, Health.LATE), false),
+            new Faults("with sessions that expire during a write", List.of(Health.FORGETTING), false),
             new Faults("with all faults and evicted sessions", List.of(Health.values()), true));
 
     private final Parts parts;
@@ -189,14 +191,16 @@ final class RouterRun {
 
     private void deliver(long node, int partition, Call call, CompletableFuture<String> answer) {
         Health kind = health.get(node);
-        CompletableFuture<String> result = new CompletableFuture<>();
+        CompletableFuture<Optional<String>> result = new CompletableFuture<>();
         if (kind.effectMillis != Health.NEVER) {
-            clock.after(Duration.ofMillis(kind.effectMillis), () -> result.complete(apply(node, partition, call)));
+            clock.after(
+                    Duration.ofMillis(kind.effectMillis), () -> result.complete(apply(node, kind, partition, call)));
         }
         if (kind.endMillis != Health.NEVER) {
             clock.after(Duration.ofMillis(kind.endMillis), () -> {
-                if (kind.answers) {
-                    answer(node, call, result.join(), answer);
+                Optional<String> reply = result.getNow(Optional.empty());
+                if (reply.isPresent()) {
+                    answer(node, call, reply.get(), answer);
                 } else {
                     answer.completeExceptionally(NO_ANSWER);
                 }
@@ -204,15 +208,20 @@ final class RouterRun {
         }
     }
 
-    private String apply(long node, int partition, Call call) {
+    /** Returns the reply, unless the node loses it. */
+    private Optional<String> apply(long node, Health kind, int partition, Call call) {
         CountingPartition counters = partitions.get(partition);
         int before = counters.count(call.key());
         String reply = counters.execute(call);
         if (counters.count(call.key()) > before) {
             tell("Node " + node + " applies " + call + ". The counter is " + reply + ".");
             commandsByKey.get(call.key()).checkCount(before + 1);
+            if (kind == Health.FORGETTING) {
+                evict(partition);
+                return Optional.empty();
+            }
         }
-        return reply;
+        return kind.answers || kind == Health.FORGETTING ? Optional.of(reply) : Optional.empty();
     }
 
     private void answer(long node, Call call, String reply, CompletableFuture<String> answer) {

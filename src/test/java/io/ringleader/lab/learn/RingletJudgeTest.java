@@ -210,6 +210,13 @@ class RingletJudgeTest {
                         RETRY.replace("(request,", "(new Request(request.id().next(), request.command()),"),
                         "add(id.next())",
                         "add(new Request.WriteId(id.session(), id.sequence() + 1_000))"),
+                wrong(
+                        3,
+                        "a write is repeated in a new session",
+                        "rose by 2",
+                        "thenCompose(id -> write(id, command))",
+                        "thenCompose(id -> write(id, command)).thenCompose(reply -> reply.equals(Sessions.EXPIRED)"
+                                + " ? execute(command) : CompletableFuture.completedFuture(reply))"),
                 wrong(3, "two writes share an id", "an acknowledged write is lost", IDLE, IDLE.replace("poll", "peek")),
                 wrong(3, "always the same node", "was well all the time", NEXT, "node"),
                 wrong(3, "a late answer is ignored", "has answered each request within 4 s", "answer.copy()", "answer"),
