@@ -20,6 +20,9 @@ final class Console {
     private final Nodes nodes;
     private boolean hasJoiner;
 
+    /** The next node that must start with the new cluster file. */
+    private int nextToRestart = 1;
+
     private Console(Nodes nodes) {
         this.nodes = nodes;
     }
@@ -68,7 +71,7 @@ final class Console {
 
     private void execute(String[] words) throws IOException, InterruptedException {
         String line = String.join(" ", words);
-        if (line.equals("join") && !hasJoiner) {
+        if (line.equals("join") && nextToRestart <= Nodes.JOINER) {
             join();
         } else if (line.matches("(kill|start) " + (hasJoiner ? "[1-6]" : "[1-5]"))) {
             int node = Integer.parseInt(words[1]);
@@ -85,13 +88,19 @@ final class Console {
 
     /** Node 6 starts last, because a node with the old cluster file does not know its address. */
     private void join() throws IOException, InterruptedException {
-        hasJoiner = true;
-        nodes.addJoinerToFile();
+        if (!hasJoiner) {
+            nodes.addJoinerToFile();
+            hasJoiner = true;
+        }
         System.out.println(
                 "Each node restarts with the new cluster file, so you must connect again. Then node 6 starts.");
-        for (int node = 1; node <= Nodes.JOINER; node++) {
-            nodes.kill(node);
-            start(List.of(node));
+        try {
+            for (; nextToRestart <= Nodes.JOINER; nextToRestart++) {
+                nodes.kill(nextToRestart);
+                start(List.of(nextToRestart));
+            }
+        } catch (Damage e) {
+            throw new Damage("%s%nType \"join\" again to continue with node %d.", e.getMessage(), nextToRestart);
         }
     }
 

@@ -278,8 +278,9 @@ final class ExpiryRun {
         }
         tell("A client still reads " + key + ".");
         throw new Damage(
-                "The item %s has a lifetime of %d s, but is still there after %d s.%s",
+                "The item %s was stored at second %d with a lifetime of %d s, but is still there after %d s.%s",
                 key,
+                life.fromSecond(),
                 life.seconds(),
                 nowSecond - life.fromSecond(),
                 life.hasCounted() ? " An incr neither ends nor restarts a lifetime." : "");

@@ -101,7 +101,7 @@ final class Nodes implements AutoCloseable {
             launch(node);
         }
         for (int node : nodes) {
-            await(() -> listens(address(node).getPort()), () -> "Node " + node + " does not start");
+            await(() -> listens(address(node).getPort()), () -> "Node " + node + " runs, but serves no clients yet");
         }
     }
 

@@ -24,6 +24,7 @@ public final class RingletJudge {
     private static final String USAGE = """
             Run one of these commands in the folder of the project, which contains src, given and judge.jar:
               java -jar judge.jar STAGE             judges all stages up to STAGE, which is 1, 2, 3, 4 or 5
+              java -jar judge.jar STAGE only        skips the earlier stages
               java -jar judge.jar cluster [PORT]    runs your cluster for telnet, at the ports from 7210 or PORT on""";
 
     private final Parts parts;
@@ -51,7 +52,7 @@ public final class RingletJudge {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path sources = Path.of("src");
         Path given = Path.of("given");
-        if (!String.join("\n", arguments).matches("[1-5]|cluster(\n\\d{1,5})?")
+        if (!String.join("\n", arguments).matches("[1-5](\nonly)?|cluster(\n\\d{1,5})?")
                 || !Files.isDirectory(sources)
                 || !Files.isDirectory(given)) {
             System.err.println(USAGE);
@@ -65,7 +66,9 @@ public final class RingletJudge {
                 return;
             }
             RingletJudge judge = new RingletJudge(sources, given, Path.of("target", "judge"));
-            for (int stage = 1; stage <= Integer.parseInt(arguments[0]); stage++) {
+            int last = Integer.parseInt(arguments[0]);
+            int first = arguments.length == 2 ? last : 1;
+            for (int stage = first; stage <= last; stage++) {
                 judge.judge(stage, step -> System.out.println("  " + step));
                 System.out.println(title(stage) + " passes.");
             }

@@ -125,6 +125,14 @@ class RingletProjectIT {
     }
 
     @Test
+    void theWordOnlySkipsTheEarlierStages() throws IOException, InterruptedException {
+        start("3", "only");
+
+        assertThat(judge.waitFor()).isEqualTo(1);
+        assertThat(output()).contains("Stage 3 (the router) fails").doesNotContain("Stage 1");
+    }
+
+    @Test
     void theFolderContainsNoClassOfTheSolution() throws IOException {
         String solved = "(.*/)?(Store|Sessions|Router|Join)\\.(java|class)";
 
