@@ -65,9 +65,9 @@ final class Lobby implements Runnable, Closeable {
         }
     }
 
-    /** Serves the connections until {@link #close}. */
+    /** Serves the connections until {@link #close}. Holds this object's lock, for which {@link #close} waits. */
     @Override
-    public void run() {
+    public synchronized void run() {
         try (selector;
                 listener) {
             long checkedNanos = clock.monotonicNanos();
@@ -151,14 +151,19 @@ final class Lobby implements Runnable, Closeable {
         }
     }
 
-    /** Frees the port at once. The thread of {@link #run} then closes the connections. */
+    /**
+     * Waits until {@link #run} has ended, unless its own thread calls. The port is free when this method returns.
+     */
     @Override
     public void close() {
         isClosed = true;
-        try (listener) {
-            selector.close();
-        } catch (IOException e) {
-            log.warn("The port that leads to {} cannot be closed: {}", server, Reason.of(e));
+        selector.wakeup();
+        synchronized (this) {
+            try (listener) { // run() may not have begun
+                selector.close();
+            } catch (IOException e) {
+                log.warn("The port that leads to {} cannot be closed: {}", server, Reason.of(e));
+            }
         }
     }
 
