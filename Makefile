@@ -217,7 +217,9 @@ test-container: package ## Build the image, and start it as people start memcach
 test-machines: package ## Install, upgrade and use the Debian package under a real systemd, as root (CASES="install upgrade socket")
 	@src/lab/machines/run.sh $(CASES)
 
-test-kubernetes: package ## Change a cluster of the chart under a real control plane, as root (TOOL=kubectl, KILL=1: kill the controller, CASES="install five")
+test-kubernetes: ## Change a cluster of the chart under a real control plane, as root (KUBELETS=real, TOOL=kubectl, KILL=1: kill the controller, CASES="install five")
+	@src/lab/kubernetes/run.sh --check
+	@$(MAKE) --no-print-directory package
 	@src/lab/kubernetes/run.sh src/lab/kubernetes/cases.sh $(CASES)
 
 lint-chart: ## Lint the Helm chart, and check the settings that it renders

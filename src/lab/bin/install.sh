@@ -42,3 +42,5 @@ if [[ ! -e $policy ]]; then
 fi
 apt-get update -qq || true # a broken source of other packages does not matter
 DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
+# The new package has enabled its service for each boot. Removing the link disables the service, even on a machine without systemctl.
+[[ " ${packages[*]} " != *" containerd "* ]] || rm -f /etc/systemd/system/multi-user.target.wants/containerd.service

@@ -15,15 +15,20 @@ if [[ $1 == --inside ]]; then
 fi
 
 clean_up() {
-    local group
+    trap '' INT TERM HUP # a second Ctrl-C must not end the clean-up
+    local group remaining=() deadline=$((SECONDS + 60))
     for group in $(own_groups); do
         group+=/$name
         until [[ ! -d $group ]] || find "$group" -depth -type d -delete 2>/dev/null; do
+            ((SECONDS < deadline)) || { remaining+=("$group") && break; }
             xargs -r kill -KILL <"$group/cgroup.procs" 2>/dev/null || true
             sleep 0.5
         done
     done
     rm -rf --one-file-system "$RIG"
+    ((${#remaining[@]})) || return 0
+    echo "These control groups remain after 60 s. End their processes, and remove them with rmdir: ${remaining[*]}" >&2
+    exit 1
 }
 name=ringleader-kubelets-$$
 RIG=$(mktemp -d "$PWD/target/kubernetes/rig.XXXX")

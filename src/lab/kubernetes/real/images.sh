@@ -18,7 +18,7 @@ done
 base=$(awk '$1 == "FROM" { image = $2 } END { print image }' deploy/Containerfile)
 build --file - "$images/shop-1" <<END
 FROM $base
-RUN apt-get install -y -qq --no-install-recommends python3 2>&1
+RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends python3
 COPY bin/shop /usr/bin/
 USER 10001
 ENTRYPOINT ["shop"]

@@ -13,6 +13,12 @@ require_version_1() {
     done
 }
 
+require_bridge_filter() { # without it, the rules of kube-proxy miss the packets between pods
+    [[ ! -e /proc/sys/net/bridge/bridge-nf-call-iptables ]] || return 0
+    echo "Real kubelets need the kernel module br_netfilter. Run \"modprobe br_netfilter\", or leave out KUBELETS=real." >&2
+    return 1
+}
+
 enter_group() { # NAME: moves this shell into a new group below each of its groups
     local group file
     for group in $(own_groups); do
