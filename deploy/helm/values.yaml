@@ -42,7 +42,9 @@ podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
   runAsGroup: 10001
-  fsGroup: 10001 # at each start, Kubernetes opens the files to this group, so you can change runAsUser
+  # At each start, Kubernetes opens the files to this group, so you can change runAsUser.
+  # But hostPath and most NFS volumes ignore fsGroup. On them, give the files to runAsUser yourself.
+  fsGroup: 10001
 labels: {} # also for all other objects
 
 # For the pods of nodes. Without values, the pods prefer different machines and zones.

@@ -2,7 +2,8 @@
 # Changes a cluster of the chart, with logins, in a "restricted" namespace, while an application in another namespace counts.
 # run.sh starts this script. Each argument names a case; without arguments, all cases run. The first case must be "install".
 # A case builds on the cases before it, so the first wrong case ends the test.
-# With TOOL=kubectl, each change is "helm template | kubectl apply". With KILL=1, the controller is killed again and again.
+# With TOOL=kubectl, each change is "helm template | kubectl apply". With KILL=1, the controller is killed again and again,
+# each time within 12 s of the new process's first step.
 # With TRUST=1, the application has no password, and its sidecar logs in for it.
 # shellcheck disable=SC2317,SC2329 # the cases are called by their names
 set -u
@@ -54,6 +55,7 @@ printed() { # TEXT [NAMESPACE]: runs the first block of commands in the manual t
     block=$(awk -v RS= -v text="$1" '/^    / && index($0, text) { print; exit }' docs/kubernetes{,-reference}.md)
     [[ -n $block ]] || return
     block=${block//MACHINE/${machine:-}}
+    block=${block//CLAIM/${claim:-}}
     block=${block//=NEW/=ringleader:this}
     eval "${block// db/ ${2:-db}}"
 }
@@ -288,6 +290,7 @@ case_old_image() {
     [[ $(identity) == "$before" ]]
 }
 case_lost_disk() {
+    claim=data-cache-1
     printed ReclaimPolicy
     printed 'delete pvc data-cache-1'
     within 400 in_step

@@ -133,8 +133,9 @@ final class Controller {
         }
         if (clusters.size() > 1) {
             throw new CommandFailedException("these groups of pods have the disks of different clusters: "
-                    + clusters.values() + ". Find out which group is left from an earlier cluster. If you do not need"
-                    + " its data, delete its claims and then its pods. See \"A lost disk\" in docs/kubernetes.md.");
+                    + clusters.values() + ". Find out which group is left from an earlier cluster. Keep the volumes"
+                    + " of that group, and then delete its claims and its pods."
+                    + " See \"Keeping the data of a disk\" in docs/kubernetes.md.");
         }
     }
 
