@@ -8,7 +8,7 @@ import java.util.concurrent.Future;
 
 /** Runs a task later. A test can pass its own timer, and so decide when time passes. */
 interface Timer {
-    /** Measures durations, so it does not matter what time a node believes it to be. */
+    /** Measures only durations, so a wrong wall clock does no harm. */
     Timer REAL = (delay, task) -> {
         CompletableFuture<Void> due = new CompletableFuture<>();
         due.thenRun(task);
