@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes the jar of an earlier commit from the git history, unless it is there already, and prints its path.
-#   src/lab/bin/release-jar.sh 27d0ef0
+#   src/lab/bin/release-jar.sh 08f26fa0
 # If the history does not have the commit, it says so on standard error and ends with 3.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
@@ -25,14 +25,12 @@ esac
 mkdir -p target/releases
 sources=$(mktemp -d "target/releases/$commit.XXXX")
 trap 'rm -rf "$sources"' EXIT
-mapfile -t parts < <(git ls-tree --name-only "$commit" pom.xml src/main src/verify src/lab) # those that the commit has
-git archive "$commit" "${parts[@]}" | tar -x -C "$sources"
-# Since release 0.4.0, pom.xml names the packages of src/lab that the jar has. Compiling the other packages would waste time.
+git archive "$commit" pom.xml src/main src/lab | tar -x -C "$sources"
+# pom.xml names the packages of src/lab that the jar has. Compiling the other packages would waste time.
 packed=$(sed -n 's#.*<exclude>%regex\[io/ringleader/lab/(?!(\([a-z|]*\)).*#\1#p' "$sources/pom.xml")
 for package in "$sources"/src/lab/java/io/ringleader/lab/*/; do
-    [[ -z $packed || $package =~ /($packed)/$ ]] || rm -r "$package"
+    [[ $package =~ /($packed)/$ ]] || rm -r "$package"
 done
-# The linter of the profile "strict" has checked the commit before, and would double the time.
-${MVN:-src/lab/bin/mvn.sh -q -B} -f "$sources/pom.xml" -P-strict -Dmaven.test.skip=true package >&2
+${MVN:-src/lab/bin/mvn.sh -q -B} -f "$sources/pom.xml" -Dmaven.test.skip=true package >&2
 mv "$sources/target/ringleader.jar" "$jar"
 echo "$jar"

@@ -79,7 +79,8 @@ class ArchitectureTest {
         List<String> belowItems = List.of("mark", "invariant", "budget", "ring", "store.command");
         arrows.put("store.item", belowItems);
         arrows.put("store.execute", and(belowItems, "store.item"));
-        arrows.put("store.transaction", and(belowItems, "store.item", "store.execute"));
+        arrows.put("store.old", List.of("store.command"));
+        arrows.put("store.transaction", and(belowItems, "store.item", "store.execute", "store.old"));
         arrows.put("store", List.of("mark", "invariant", "budget", "ring"));
         arrows.put("memcached", List.of("store"));
         arrows.put("storage.disk", List.of("mark", "invariant", "loop"));

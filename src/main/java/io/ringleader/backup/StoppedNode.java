@@ -8,8 +8,6 @@ import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
-import io.ringleader.storage.DataDirectory;
-import io.ringleader.storage.FirstFormats;
 import io.ringleader.storage.NextFiles;
 import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.Disk;
@@ -30,10 +28,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /** Reads the data directory of a stopped node. Changes nothing in it. This class is not thread-safe. */
-public final class StoppedNode implements Closeable {
+public class StoppedNode implements Closeable {
     private static final int PIECE_BYTES = 256 << 10;
 
     /**
@@ -55,14 +54,9 @@ public final class StoppedNode implements Closeable {
 
     private final Path path;
     private final String cluster;
-    private final int node;
     private final Closeable lock;
-    /**
-     * Whether the data directory was written by the old version of Ringleader at commit 6e06ac9, see
-     * {@link FirstFormats}. In such a directory, all times are Unix times, and each partition has the cas ids 1, 2, 3
-     * and so on. The cas commands in the log refer to these ids.
-     */
-    private final boolean isFirst;
+    /** How many partitions share one sequence of cas ids, so that no two of them give the same id. */
+    private final int partitionsWithCas;
 
     private final List<String> oldDirectories;
 
@@ -76,60 +70,53 @@ public final class StoppedNode implements Closeable {
     private final ByteBuffer buffer = ByteBuffer.allocate(EntryReader.BUFFER_BYTES);
 
     /**
-     * @param upToDamage whether a damaged log is read up to its first damage, instead of being refused
-     * @throws IOException if the node runs, or its data cannot be read or trusted; the message says why
-     */
-    public static StoppedNode open(Path path, boolean upToDamage) throws IOException {
-        DataDirectory directory = DataDirectory.hold(path);
-        try {
-            return new StoppedNode(
-                    directory.path(), directory.disk(), directory.cluster(), directory.node(), directory, upToDamage);
-        } catch (IOException | RuntimeException e) {
-            directory.close();
-            throw e;
-        }
-    }
-
-    /**
      * @param path the place of the disk, for messages
      * @param lock is closed with this object
+     * @param upToDamage whether a damaged log is read up to its first damage, instead of being refused
+     * @throws IOException if the data cannot be read or trusted; the message says why
      */
-    public StoppedNode(Path path, Disk disk, String cluster, int node, Closeable lock) throws IOException {
-        this(path, disk, cluster, node, lock, false);
+    public StoppedNode(Path path, Disk disk, String cluster, Closeable lock, boolean upToDamage) throws IOException {
+        this(
+                path,
+                disk,
+                cluster,
+                lock,
+                inspect(path, disk, upToDamage),
+                seen -> seen.cluster().partitions());
     }
 
-    private StoppedNode(Path path, Disk disk, String cluster, int node, Closeable lock, boolean upToDamage)
+    protected StoppedNode(
+            Path path,
+            Disk disk,
+            String cluster,
+            Closeable lock,
+            NodeLoader.Seen seen,
+            ToIntFunction<NodeLoader.Seen> partitionsWithCas)
             throws IOException {
         this.path = path;
         this.cluster = cluster;
-        this.node = node;
         this.lock = lock;
+        this.seen = seen;
+        this.partitionsWithCas = partitionsWithCas.applyAsInt(seen);
+        oldDirectories = new NextFiles(disk).oldDirectories();
+        logEnds = NodesFile.read(disk).logEnds();
+        snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, this.partitionsWithCas);
+        trash = TrashedReplica.allIn(disk, Trash.DIRECTORY);
+    }
+
+    private static NodeLoader.Seen inspect(Path path, Disk disk, boolean upToDamage) throws IOException {
         if (new NextFiles(disk).isSwitching()) {
             throw new IOException(
                     path + " is in the middle of a repartition. Start its node once, which finishes the switch");
         }
-        oldDirectories = new NextFiles(disk).oldDirectories();
-        isFirst = FirstFormats.areIn(disk);
-        seen = isFirst ? FirstFormats.inspect(disk) : NodeLoader.inspect(disk, upToDamage);
-        logEnds = NodesFile.read(disk).logEnds();
-        snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, partitionsWithCas());
-        trash = TrashedReplica.allIn(disk, Trash.DIRECTORY);
-    }
-
-    /**
-     * Returns how many partitions share one sequence of cas ids. Normally all partitions of the cluster share it, so no
-     * two partitions give the same cas id. In the format of commit 6e06ac9, each partition has its own sequence 1, 2, 3
-     * and so on, so this method returns 1.
-     */
-    private int partitionsWithCas() {
-        return isFirst ? 1 : partitions();
+        return NodeLoader.inspect(disk, upToDamage);
     }
 
     /**
      * Whether both nodes may belong to the same cluster, according to their directories. Two clusters can have the same
      * name. Suppose all nodes are started with empty directories by mistake: then they create a second cluster with the
      * same name. So this method also compares the ids of the clusters. The id is 0 if the node has not joined a cluster
-     * yet, and in the format of commit 6e06ac9.
+     * yet, or if its format has no id.
      */
     public boolean isLike(StoppedNode other) {
         long id = seen.cluster().clusterId();
@@ -137,7 +124,7 @@ public final class StoppedNode implements Closeable {
         return (id == otherId || id == 0 || otherId == 0)
                 && cluster().equals(other.cluster())
                 && partitions() == other.partitions()
-                && isFirst == other.isFirst;
+                && getClass() == other.getClass();
     }
 
     public String cluster() {
@@ -203,11 +190,10 @@ public final class StoppedNode implements Closeable {
                 .filter(node -> !node.isReverted(partition, nodes))
                 .map(node -> node.serverOf(partition))
                 .collect(Collectors.toSet());
-        Configuration voters = voters(partition);
-        if (isFirst) {
-            // the old format does not say who votes, only how many replicas there are
-            return 2 * servers.size() > voters.voters().size();
-        }
+        return isMajority(servers, voters(partition));
+    }
+
+    protected boolean isMajority(Set<Long> servers, Configuration voters) {
         return !voters.voters().isEmpty() && voters.isMajority(servers::contains);
     }
 
@@ -235,18 +221,13 @@ public final class StoppedNode implements Closeable {
                 : group.entries().stream().noneMatch(own -> own.index() == entry.index() && own.term() == entry.term());
     }
 
-    /** A directory of the old format mentions all partitions, even those of which it has no replica. */
-    private boolean hasReplica(int partition) {
-        return seen.groups().containsKey(partition)
-                && (!isFirst || end(partition).index() > 0);
+    protected boolean hasReplica(int partition) {
+        return seen.groups().containsKey(partition);
     }
 
-    /**
-     * Returns the id of the replica. The format of commit 6e06ac9 has no such ids, so there the id of the node is
-     * returned.
-     */
-    private long serverOf(int partition) {
-        return isFirst ? node : seen.groups().get(partition).server();
+    /** Returns the id of the replica. */
+    protected long serverOf(int partition) {
+        return seen.groups().get(partition).server();
     }
 
     private Configuration voters(int partition) {
@@ -275,9 +256,6 @@ public final class StoppedNode implements Closeable {
      * The node must have a replica of the partition.
      */
     public List<End> flushes(int partition) throws IOException {
-        if (isFirst) {
-            throw new IOException("commit 6e06ac9 wrote " + path + ", so only its last state can be read");
-        }
         return replay(partition, Long.MAX_VALUE, StateReplay.TO_THE_END).flushes;
     }
 
@@ -322,7 +300,7 @@ public final class StoppedNode implements Closeable {
         PersistentState group = seen.groups().get(partition);
         StateReplay replay = new StateReplay(
                 group.snapshot().equals(SnapshotPoint.NONE)
-                        ? new PartitionStore(partition, partitionsWithCas())
+                        ? new PartitionStore(partition, partitionsWithCas)
                         : snapshots.load(partition, group.snapshot()),
                 flushIndex);
         List<Entry> entries = group.entries().stream()
@@ -352,18 +330,13 @@ public final class StoppedNode implements Closeable {
 
     /**
      * Passes all items to the taker. The time of a partition stands still while its node is stopped, so each item has
-     * as much time left as when the node stopped. Only in the format of commit 6e06ac9, items expire at fixed Unix
-     * times.
+     * as much time left as when the node stopped.
      *
      * @param wallMillis the current Unix time. Each record says when its item expires: at this time plus the time that
      *     the item has left
      */
     public void readItems(PartitionStore store, long wallMillis, RecordTaker taker) throws IOException {
-        if (isFirst) {
-            // execute a planned flush_all that is due by now
-            store.apply(store.appliedIndex() + 1, CommandBatch.tick(wallMillis), new ByteWriter());
-        }
-        readItems(store, taker, isFirst ? 0 : store.stateTimeMillis() - wallMillis);
+        readItems(store, taker, store.stateTimeMillis() - wallMillis);
     }
 
     /** @param aheadMillis how far the time of the partition is ahead of the Unix time */

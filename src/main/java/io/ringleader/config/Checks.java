@@ -210,7 +210,7 @@ final class Checks {
         }
     }
 
-    /** Only warns, so that a node still starts with the files of earlier releases. */
+    /** Only warns, because the node can raise the limit by itself. */
     private void checkRaised(Setting<Long> setting) {
         long least = config.limits().settings().get(setting);
         if (config.settings().has(setting) && config.get(setting) < least) {

@@ -134,7 +134,7 @@ public final class NodeLoader {
     }
 
     /** @param disk a disk that refuses changes */
-    static Seen inspect(Disk disk, ClusterFile cluster, SnapshotFiles snapshots) throws IOException {
+    public static Seen inspect(Disk disk, ClusterFile cluster, SnapshotFiles snapshots) throws IOException {
         return inspect(disk, cluster, snapshots, openLog(disk, SMALL, snapshots, new SplittableRandom(0)));
     }
 

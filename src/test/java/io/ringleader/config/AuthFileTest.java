@@ -59,12 +59,8 @@ class AuthFileTest {
     }
 
     @Test
-    void aCommentThatUsedToBeAUserIsAWarning() throws Exception {
-        ClusterConfig config = load("ann:apple\n#bob:pear\n");
-        assertThat(config.passwords()).containsOnlyKeys("ann");
-        assertThat(ConfigFileTest.warningOf(config))
-                .contains("Line 2 of users.txt begins with #")
-                .doesNotContain("pear");
+    void aCommentIsNoUser() throws Exception {
+        assertThat(load("ann:apple\n#bob:pear\n").passwords()).containsOnlyKeys("ann");
     }
 
     @Test

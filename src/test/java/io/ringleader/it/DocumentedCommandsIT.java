@@ -62,7 +62,7 @@ class DocumentedCommandsIT {
 
     @Test
     void theDocumentedWayFrom6e06ac9Works() throws IOException {
-        String section = section("docs/upgrading-early-releases.md", "## From 6e06ac9");
+        String section = section("docs/upgrading.md", "## From 6e06ac9");
         List<String> commands = lines(section, "bin/ringleader");
         String moveAway = lines(section, "mv").get(0);
         assertThat(commands).hasSize(2);

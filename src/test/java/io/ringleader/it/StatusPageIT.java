@@ -221,13 +221,13 @@ class StatusPageIT {
                         }""")).containsExactly("1 candidate 0,1", "1 leader 0,1");
     }
 
-    /** Node 3 remembers the win by its own clock, which is a minute behind. Like a node before 0.7.0, it sends no "terms". */
+    /** Node 3 remembers the win by its own clock, which is a minute behind. */
     @Test
     void aSlowClockDoesNotPutAWinBeforeItsCandidacy() throws Exception {
         assertThat(listedAfter("""
                         role(90000, 1, 'candidate', 0, 4);
                         role(90010, 1, 'leader', 0, 4);
-                        const won = { at: 30020, kind: 'leader', node: 1, partitions: [0], detail: 'term 4: heard' };
+                        const won = { at: 30020, kind: 'leader', node: 1, partitions: [0], terms: [4], detail: 'term 4: heard' };
                         cluster.hear({ node: 3, past: [], events: [won] }, 91000);""")).containsExactly("1 candidate 0", "1 leader 0");
     }
 

@@ -67,12 +67,6 @@ class DataDirectoryTest {
         assertThat(openAndClose("c", 1)).isGreaterThan(untilYear2100);
     }
 
-    /** Nodes of release 0.2.0 would let an empty directory with a higher incarnation push out a healthy node. */
-    @Test
-    void aNewDirectoryBeginsBelowTheDirectoriesOfTheReleaseBefore() throws IOException {
-        assertThat(openAndClose("c", 1)).isLessThan(1L << 42);
-    }
-
     @Test
     void timeContinuesAfterAClockThatWasAhead() throws IOException {
         try (DataDirectory directory = open("c", 1)) {

@@ -2,6 +2,7 @@ package io.ringleader.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ringleader.store.command.BatchRules;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.Closure;
@@ -39,7 +40,7 @@ public final class Participant {
     private long partitionMaxBytes = 1 << 20;
     private long mostFreeBytes;
     private int itemMaxBytes = 1_000;
-    private byte rules = CommandBatch.RULES;
+    private byte rules = BatchRules.NEWEST;
     private long sequence;
 
     public Participant() {
@@ -85,7 +86,7 @@ public final class Participant {
         return this;
     }
 
-    /** See {@link CommandBatch#RULES}. */
+    /** See {@link BatchRules#NEWEST}. */
     Participant rules(int number) {
         rules = (byte) number;
         return this;

@@ -2,8 +2,8 @@ package io.ringleader.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ringleader.store.command.BatchRules;
 import io.ringleader.store.command.ByteWriter;
-import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Part;
@@ -361,7 +361,7 @@ final class TransactionStates {
         items.removeKey(KEY, 0, KEY.length);
         Transactions transactions = new Transactions(participant, items, counters, new LastChanges(0));
         transactions.enter(1);
-        transactions.begin(Long.MAX_VALUE / 2, 1_000, CommandBatch.RULES);
+        transactions.begin(Long.MAX_VALUE / 2, 1_000, BatchRules.NEWEST);
         TransactionSnapshot.restore(state.records[participant], transactions);
         ByteWriter command = new ByteWriter();
         if (op == Op.PREPARE) {

@@ -56,8 +56,8 @@ public record MachineSnapshot(
                 Path.of(SimCluster.host(node)),
                 cluster.disk(node).copy(0),
                 cluster.config().name(),
-                node,
-                () -> {});
+                () -> {},
+                false);
     }
 
     /** Returns the command {@code backup --data} for copies of the disks of these nodes. */

@@ -28,9 +28,9 @@ public record ClusterFacts(
      * @param id id of the node; 0 if unknown
      * @param state {@code up}, or what is wrong with the node
      * @param leads how many partitions the node leads
-     * @param version release of the node, for example 0.2.0; empty if the node is down
-     * @param commit the commit from which the node's program was built; empty if the node is down or does not tell it
-     * @param proxies how many proxies have a link to the node; null in JSON if the node is down or does not tell it
+     * @param version release of the node, for example 1.2.0; empty if the node is down
+     * @param commit the commit from which the node's program was built; empty if the node is down
+     * @param proxies how many proxies have a link to the node; null in JSON if the node is down
      */
     record Node(
             int id,

@@ -239,7 +239,7 @@ public final class ClusterReport {
                         clusters.isUndecided() ? clusters.ledBy(node) : leads(node),
                         node.version(),
                         node.commit(),
-                        node.proxies()))
+                        Optional.of(node).filter(NodeReport::isUp).map(NodeReport::proxies)))
                 .toList();
     }
 
@@ -378,10 +378,10 @@ public final class ClusterReport {
 
     /** Prints a line and not a column, because programs read the table of nodes. Prints nothing if no node has a proxy. */
     private void proxies(PrintWriter out) {
-        if (nodes.stream().anyMatch(node -> node.proxies().orElse(0L) > 0)) {
+        if (nodes.stream().anyMatch(node -> node.proxies() > 0)) {
             out.println(nodes.stream()
                     .filter(NodeReport::isUp)
-                    .map(node -> node.proxies().map(String::valueOf).orElse("unknown") + " at node " + node.id())
+                    .map(node -> node.proxies() + " at node " + node.id())
                     .collect(Collectors.joining(", ", "Links of proxies: ", "")));
         }
     }

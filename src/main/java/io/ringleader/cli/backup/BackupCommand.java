@@ -118,7 +118,7 @@ public final class BackupCommand extends Subcommand {
 
     private StoppedNode open(Path directory) throws IOException {
         try {
-            return StoppedNode.open(directory, upToDamage);
+            return StoppedCluster.openNode(directory, upToDamage);
         } catch (DamagedFileException e) {
             throw new CommandFailedException(
                     failure(e) + (upToDamage ? "" : " To save what precedes the damage in a log, add --up-to-damage."));

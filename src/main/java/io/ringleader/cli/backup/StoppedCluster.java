@@ -3,7 +3,10 @@ package io.ringleader.cli.backup;
 import io.ringleader.backup.BackupWriter;
 import io.ringleader.backup.StoppedNode;
 import io.ringleader.backup.TrashedReplica;
+import io.ringleader.backup.old.FirstFormats;
+import io.ringleader.backup.old.FirstFormatsNode;
 import io.ringleader.cli.common.ProgressBar;
+import io.ringleader.storage.DataDirectory;
 import io.ringleader.storage.disk.FileDisk;
 import io.ringleader.storage.trash.Trash;
 import io.ringleader.storage.trash.TrashFile;
@@ -50,7 +53,23 @@ public final class StoppedCluster {
 
     /** @param beforeFlush 0 for the last state, 1 for the state before the last {@code flush_all}, and so on */
     StoppedCluster(List<Path> directories, int beforeFlush) {
-        this(directories, beforeFlush, directory -> StoppedNode.open(directory, false));
+        this(directories, beforeFlush, directory -> openNode(directory, false));
+    }
+
+    /**
+     * @param upToDamage whether a damaged log is read up to its first damage, instead of being refused
+     * @throws IOException if the node runs, or its data cannot be read or trusted; the message says why
+     */
+    static StoppedNode openNode(Path path, boolean upToDamage) throws IOException {
+        DataDirectory directory = DataDirectory.hold(path);
+        try {
+            return FirstFormats.areIn(directory.disk())
+                    ? new FirstFormatsNode(directory)
+                    : new StoppedNode(directory.path(), directory.disk(), directory.cluster(), directory, upToDamage);
+        } catch (IOException | RuntimeException e) {
+            directory.close();
+            throw e;
+        }
     }
 
     public StoppedCluster(List<Path> directories, int beforeFlush, Opener opener) {

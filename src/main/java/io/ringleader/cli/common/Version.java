@@ -60,7 +60,7 @@ public final class Version {
 
     /**
      * Leaves out the word ringleader if the text would be too long for libmemcached, for example with the number
-     * 0.10.0.
+     * 1.10.0.
      */
     static String forClients(String number) {
         String text = "1.6.45-ringleader-" + number;

@@ -1,7 +1,6 @@
 package io.ringleader.cli.kubernetes;
 
 import io.ringleader.cli.common.Subcommand;
-import io.ringleader.net.ListenAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,7 +50,7 @@ public final class ControllerCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Names names = new Names(release, namespace, ListenAddress.hasIpv6());
+        Names names = new Names(release, namespace);
         Api api = Api.ofThisPod(System.getenv());
         Controller controller =
                 new Controller(new Release(api, names, readsZones, InstantSource.system()), new SecureRandom());

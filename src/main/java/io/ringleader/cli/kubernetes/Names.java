@@ -4,13 +4,8 @@ import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord.Member;
 import java.util.Optional;
 
-/**
- * The names and addresses that the chart gives to the pods of a release.
- *
- * @param hasIpv6 whether the nodes also listen for IPv6. Only if the kernel has IPv6, because otherwise a node of release
- *     0.10.0 could not restart with the new file during an upgrade
- */
-record Names(String release, String namespace, boolean hasIpv6) {
+/** The names and addresses that the chart gives to the pods of a release. */
+record Names(String release, String namespace) {
     static final int CLIENT_PORT = 11211;
     static final int PEER_PORT = 12211;
     static final int HTTP_PORT = 13211;

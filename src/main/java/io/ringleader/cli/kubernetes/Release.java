@@ -71,8 +71,7 @@ record Release(Api api, Names names, boolean readsZones, InstantSource clock) {
                 ? Optional.of(new NodeFile(
                         text.apply("settings"),
                         Long.parseLong(text.apply("revision")),
-                        RingRecord.decode(bytes.apply("ring")),
-                        NodeFile.listensForIpv6(text.apply("cluster.toml"))))
+                        RingRecord.decode(bytes.apply("ring"))))
                 : Optional.empty();
         return new Secret(secret.text("metadata", "resourceVersion"), file, text.apply("peer-secret"));
     }

@@ -37,8 +37,8 @@ record Wanted(
                 .mapToObj(id -> names.member(id, Optional.empty()))
                 .toList();
         try {
-            ClusterConfig config = ConfigFile.load(
-                    NodeFile.text(settings, "only for the check", 1, members, names.hasIpv6()), NodeFile.PATH);
+            ClusterConfig config =
+                    ConfigFile.load(NodeFile.text(settings, "only for the check", 1, members), NodeFile.PATH);
             return new Wanted(names, checksum, nodes, settings, allowsOutage, Optional.of(config), List.of());
         } catch (ConfigException e) {
             List<String> mistakes = e.problems().stream()

@@ -1,5 +1,6 @@
 package io.ringleader.cli.serve;
 
+import io.ringleader.backup.old.FirstFormats;
 import io.ringleader.budget.ItemHeap;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Subcommand;
@@ -15,7 +16,6 @@ import io.ringleader.config.Schema;
 import io.ringleader.loop.Reason;
 import io.ringleader.net.ListenAddress;
 import io.ringleader.node.repartition.NextCluster;
-import io.ringleader.storage.FirstFormats;
 import io.ringleader.storage.disk.DamagedFileException;
 import io.ringleader.storage.disk.DataDirectoryException;
 import io.ringleader.storage.disk.FileDisk;
@@ -274,7 +274,7 @@ public final class ServeCommand extends Subcommand {
         throw new CommandFailedException("Node " + self.id() + " cannot start. Commit 6e06ac9 of Ringleader wrote "
                 + self.data() + ". This release can bring the items into a new cluster. Stop all nodes. " + copies
                 + "\n\n    ringleader backup --data " + directories + " --out " + config.name() + ".backup\n\n"
-                + "Go on as docs/upgrading-early-releases.md says in \"From 6e06ac9\"."
+                + "Go on as docs/upgrading.md says in \"From 6e06ac9\"."
                 + " The old directories stay as they are.");
     }
 

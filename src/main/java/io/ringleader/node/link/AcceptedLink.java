@@ -34,6 +34,9 @@ final class AcceptedLink
 
     final AnswerRoom room;
 
+    /** The version of the protocol that the proxy has announced. */
+    final int version;
+
     private final ProxyLinks owner;
     private final ClientServices services;
     private final int number;
@@ -60,7 +63,8 @@ final class AcceptedLink
     /** How much output the proxy had taken at the last tick. */
     private long takenBytes;
 
-    AcceptedLink(ProxyLinks owner, ClientServices services) {
+    AcceptedLink(ProxyLinks owner, ClientServices services, int version) {
+        this.version = version;
         this.owner = owner;
         this.services = services;
         number = services.sessionNumbers().getAsInt();

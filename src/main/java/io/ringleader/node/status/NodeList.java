@@ -14,8 +14,8 @@ import java.util.TreeMap;
  */
 public final class NodeList {
     /**
-     * The versions of all lists are above this number. Clients keep the list with the highest version. Release 0.1.0
-     * sent the Unix time in seconds as the version, so newer releases need higher numbers.
+     * The versions of all lists are above this number. Clients keep the list with the highest version. The oldest lists had
+     * the Unix time in seconds as their version.
      */
     private static final long FIRST_VERSION = 2_000_000_000L;
 

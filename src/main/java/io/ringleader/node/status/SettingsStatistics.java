@@ -9,6 +9,7 @@ import io.ringleader.config.Setting;
 import io.ringleader.gateway.SettingsInForce;
 import io.ringleader.memcached.MemcachedNames;
 import io.ringleader.memcached.StatsWriter;
+import io.ringleader.net.peer.ClusterVersion;
 import io.ringleader.node.admin.Watchers;
 import io.ringleader.store.command.CachePrefixes;
 import java.util.LinkedHashMap;
@@ -73,6 +74,7 @@ record SettingsStatistics(
         values.put("cluster_name", config.name());
         values.put("cluster_id", Long.toHexString(clusterId));
         values.put("cluster_version", clusterVersion);
+        values.put("protocol_version", ClusterVersion.NEWEST);
         values.put("node_id", self.id());
         values.put("process_id", Long.toHexString(processId));
         values.put("partitions", config.partitions());

@@ -99,9 +99,9 @@ public final class PartReader extends ByteCursor {
         return unixTimes.ofPartToPartition(exptime);
     }
 
-    /** See {@link Part#isNew}. */
-    public boolean isNew() {
-        return Part.areNew(bits);
+    /** See {@link Part#needsStartTime}. */
+    public boolean needsStartTime() {
+        return Part.needStartTime(bits);
     }
 
     public boolean has(int bit) {

@@ -4,6 +4,7 @@ import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.mark.Marks;
+import io.ringleader.store.command.BatchRules;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.Closure;
 import io.ringleader.store.command.CommandBatch;
@@ -98,7 +99,7 @@ public final class Items {
     private CacheFlush cacheFlush;
     /** Whether the state has ever had anything that snapshots of version 5 cannot hold. */
     private boolean needsVersion6;
-    /** See {@link CommandBatch#RULES}. */
+    /** See {@link BatchRules#NEWEST}. */
     private byte rules;
     /** How often a flush has removed all items since this object was created. */
     private long flushes;
@@ -241,7 +242,7 @@ public final class Items {
 
     /** Marks the draft if it could be taken for the name of a transaction, see {@link ItemAttributes#NO_NAME}. */
     public ItemDraft asPlainValue(ItemDraft draft) {
-        if (rules >= 2 && draft.isDone()) {
+        if (BatchRules.marksPlainValues(rules) && draft.isDone()) {
             needsVersion6 = true;
             draft.attributes |= ItemAttributes.NO_NAME;
         }

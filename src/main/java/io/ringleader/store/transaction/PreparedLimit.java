@@ -3,7 +3,7 @@ package io.ringleader.store.transaction;
 import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.mark.Marks;
-import io.ringleader.store.command.CommandBatch;
+import io.ringleader.store.command.BatchRules;
 import io.ringleader.store.item.Items;
 
 /**
@@ -13,10 +13,10 @@ import io.ringleader.store.item.Items;
  * state machine, and not budgets of a node.
  */
 public final class PreparedLimit {
-    /** The limit with the {@linkplain CommandBatch#RULES rules} 0. */
+    /** See {@link BatchRules#hasFixedPreparedLimit}. */
     private static final long FIXED_BYTES = 32L << 20;
     /**
-     * With the rules 1, prepared transactions may take 1 / SHARE as much memory as the items of the partition, and at
+     * Prepared transactions may take 1 / SHARE as much memory as the items of the partition, and at
      * least {@link #LEAST_BYTES}. Suppose a node has 16 partitions and a heap of 300 MiB: with 32 MiB for each
      * partition, the old versions that runs save could take more than the whole heap.
      */
@@ -25,7 +25,7 @@ public final class PreparedLimit {
     private static final int LEAST_BYTES = 256 << 10;
 
     private final Items items;
-    private byte rules = CommandBatch.RULES;
+    private byte rules = BatchRules.NEWEST;
     private long bytes;
 
     PreparedLimit(Items items) {
@@ -58,16 +58,18 @@ public final class PreparedLimit {
 
     long limitBytes() {
         long leastBytes = Marks.size("bytes of prepared transactions", 2 << 10, LEAST_BYTES);
-        return rules == 0 ? FIXED_BYTES : Math.max(leastBytes, items.usedBytes() / SHARE);
+        return BatchRules.hasFixedPreparedLimit(rules) ? FIXED_BYTES : Math.max(leastBytes, items.usedBytes() / SHARE);
     }
 
     /**
-     * Returns whether a transaction with parts of this size may be prepared. With the rules 1, even a very large
+     * Returns whether a transaction with parts of this size may be prepared. Even a very large
      * transaction may be prepared as soon as the other transactions leave any room. Otherwise small transactions could
      * keep it waiting again and again.
      */
     boolean admits(int partsBytes) {
-        return rules == 0 ? bytes + partsBytes <= Math.max(FIXED_BYTES, partsBytes) : bytes < limitBytes();
+        return BatchRules.hasFixedPreparedLimit(rules)
+                ? bytes + partsBytes <= Math.max(FIXED_BYTES, partsBytes)
+                : bytes < limitBytes();
     }
 
     /** Returns whether another run may begin. */
@@ -81,6 +83,6 @@ public final class PreparedLimit {
      * @param isAlone whether the run ends at once, so that its old versions do not stay in memory
      */
     long ofNextRun(boolean isAlone) {
-        return rules == 0 || isAlone ? Long.MAX_VALUE : limitBytes() - bytes;
+        return BatchRules.hasFixedPreparedLimit(rules) || isAlone ? Long.MAX_VALUE : limitBytes() - bytes;
     }
 }

@@ -4,6 +4,7 @@ import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.MalformedBytesException;
 import io.ringleader.store.command.TransactionId;
 import io.ringleader.store.item.Item;
+import io.ringleader.store.old.OldProxyTurns;
 import io.ringleader.store.transaction.TransactionRecord.State;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -54,7 +55,7 @@ public final class TransactionSnapshot {
         }
         transactions.bans().readFrom(in);
         if (!in.isAtEnd()) {
-            transactions.turns().readFrom(in);
+            transactions.turns().readFrom(in.readCount(2 * Long.BYTES), in::readLong);
         }
         if (!in.isAtEnd()) {
             throw new MalformedBytesException("Bytes follow the transactions of a snapshot.");

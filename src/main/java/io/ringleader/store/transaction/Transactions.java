@@ -7,6 +7,7 @@ import static io.ringleader.store.transaction.Conditions.NO_PART;
 import static io.ringleader.store.transaction.LockBans.ALL_KEYS;
 
 import io.ringleader.mark.Marks;
+import io.ringleader.store.command.BatchRules;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CachePrefixes;
 import io.ringleader.store.command.CommandReader;
@@ -21,6 +22,7 @@ import io.ringleader.store.execute.StoreCounters;
 import io.ringleader.store.execute.StoreCounters.Counter;
 import io.ringleader.store.item.Items;
 import io.ringleader.store.item.Prefetch;
+import io.ringleader.store.old.OldProxyTurns;
 import io.ringleader.store.transaction.TransactionRecord.State;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -550,7 +552,7 @@ public final class Transactions {
     /** Called when a read in the log meets a lock. Only a start time proves that all replicas know {@link OldProxyTurns}. */
     public void reserveForOldProxy(long hash) {
         if (queue.wants(hash) || locks.owners(hash).stream().anyMatch(TransactionRecord::hasStartTime)) {
-            turns.reserve(hash, items.timeMillis());
+            turns.reserve(hash, items.timeMillis() + LockBans.AWAITED_MILLIS);
         }
     }
 
@@ -591,7 +593,7 @@ public final class Transactions {
                 if (cached == null) {
                     items.reserve(-record.reservedBytes);
                     record.reservedBytes = 0;
-                } else if (rules >= 3) {
+                } else if (BatchRules.flushesPreparedRuns(rules)) {
                     changes.removeFlushed(record.parts);
                 }
                 record.parts = changes.withoutItems(record.parts, cached);

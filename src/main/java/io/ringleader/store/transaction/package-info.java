@@ -6,7 +6,7 @@
  *   find the vote         Conditions, Updates, PreparedLimit
  *   remember the vote     TransactionRecord, TransactionRecords, TransactionSnapshot, FieldReader
  *   change the items      ItemChanges
- *   locks                 KeyLocks, LockQueue, LockBans, OldProxyTurns
+ *   locks                 KeyLocks, LockQueue, LockBans
  *   pipelines             RunExecutor
  *   gets of several keys  LastChanges
  *   for coordinators      Ballot, TransactionView

@@ -142,14 +142,16 @@ class ClusterReportTest {
     }
 
     @Test
-    void theProxiesOfEachNodeAreShownEvenBesideAnOlderNode() {
-        NodeReport[] nodes = {with(leaderOfThree(), Map.of("proxies", "2")), with(second, Map.of("proxies", "0")), third
+    void theProxiesOfEachRunningNodeAreShown() {
+        NodeReport[] nodes = {
+            with(leaderOfThree(), Map.of("proxies", "2")),
+            with(second, Map.of("proxies", "0")),
+            NodeReport.silent(3, "node-3", "Connection refused")
         };
 
-        assertThat(print(nodes)).contains("\nLinks of proxies: 2 at node 1, 0 at node 2, unknown at node 3\n");
+        assertThat(print(nodes)).contains("\nLinks of proxies: 2 at node 1, 0 at node 2\n");
         assertThat(Json.of(new ClusterReport(List.of(nodes), Optional.empty()).facts(Optional.empty())))
                 .containsSubsequence("\"proxies\":2}", "\"proxies\":0}", "\"proxies\":null}");
-        assertThat(isWell(nodes)).isTrue();
     }
 
     @Test
@@ -162,15 +164,19 @@ class ClusterReportTest {
     void programsReceiveTheSameReport() {
         NodeReport dead = NodeReport.silent(3, "node-3", "Connection refused");
 
-        NodeReport leader = with(leaderOfThree(), Map.of("version", "1.6.45-ringleader-0.2.0", "commit", "1a2b3c4"));
+        NodeReport plain = leaderOfThree();
+        Map<String, String> settings = new TreeMap<>(plain.settings());
+        settings.putAll(Map.of("release", "1.2.0", "commit", "1a2b3c4"));
+        NodeReport leader =
+                new NodeReport(1, "node-1", Optional.empty(), settings, plain.raft(), plain.general(), plain.ring());
 
         ClusterFacts facts = new ClusterReport(List.of(leader, second, dead), Optional.empty()).facts(Optional.empty());
 
         assertThat(facts.well()).isFalse();
         assertThat(facts.nodes())
                 .containsExactly(
-                        new ClusterFacts.Node(1, "node-1", true, "up", 1, 1, "0.2.0", "1a2b3c4", Optional.empty()),
-                        new ClusterFacts.Node(2, "node-2", true, "up", 1, 0, "", "", Optional.empty()),
+                        new ClusterFacts.Node(1, "node-1", true, "up", 1, 1, "1.2.0", "1a2b3c4", Optional.of(0L)),
+                        new ClusterFacts.Node(2, "node-2", true, "up", 1, 0, "", "", Optional.of(0L)),
                         new ClusterFacts.Node(
                                 3, "node-3", false, "down: Connection refused", 0, 0, "", "", Optional.empty()));
         assertThat(facts.partitions())

@@ -34,7 +34,11 @@ class RingChangeTest {
                 id,
                 "node-" + id,
                 Optional.empty(),
-                new TreeMap<>(Map.of("memory_bytes", Long.toString(memoryBytes))),
+                new TreeMap<>(Map.of(
+                        "memory_bytes",
+                        Long.toString(memoryBytes),
+                        "item_heap_bytes",
+                        Long.toString(100 * memoryBytes))),
                 raft,
                 new TreeMap<>(),
                 Optional.of(BEFORE));

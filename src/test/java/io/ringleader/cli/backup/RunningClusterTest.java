@@ -31,7 +31,7 @@ class RunningClusterTest {
 
     private String answer(String request, String role, int leader) {
         return switch (request) {
-            case "stats settings" -> "STAT node_id 1\r\nSTAT partitions 1\r\nEND";
+            case "stats settings" -> "STAT cluster_version 15\r\nSTAT node_id 1\r\nSTAT partitions 1\r\nEND";
             case "stats raft" -> "STAT 0:role " + role + "\r\nSTAT 0:leader " + leader + "\r\nSTAT 0:term 7\r\nEND";
             case "stats", "stats recovery" -> "END";
             case "stats ring" ->

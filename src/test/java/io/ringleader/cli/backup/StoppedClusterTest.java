@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.backup.BackupReader;
-import io.ringleader.backup.StoppedNode;
 import io.ringleader.cli.recover.Recovery;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.MemoryDisk;
@@ -498,7 +497,7 @@ class StoppedClusterTest {
         Path data = copy(cluster, 1);
         assertThatThrownBy(() -> warnings(data)).hasMessageContaining("The write-ahead log is damaged");
 
-        long items = new StoppedCluster(List.of(data), 0, path -> StoppedNode.open(path, true))
+        long items = new StoppedCluster(List.of(data), 0, path -> StoppedCluster.openNode(path, true))
                 .backUp(new ByteArrayOutputStream(), new PrintWriter(warnings));
 
         assertThat(items).isEqualTo(KEYS);

@@ -23,7 +23,7 @@ class ChartTest {
         Path users = Files.writeString(directory.resolve("users"), "ann:apple");
         String settings = Files.readString(Path.of("src/lab/kubernetes/every-value.toml"))
                 .replace("/etc/ringleader-users/users", users.toString());
-        Wanted wanted = Wanted.check(new Names("cache", "db", true), "", 6, settings, false);
+        Wanted wanted = Wanted.check(new Names("cache", "db"), "", 6, settings, false);
         assertThat(wanted.mistakes()).isEmpty();
         assertThat(wanted.config().name()).isEqualTo("cache.db");
         assertThat(wanted.config().get(Schema.CACHE_PREFIXES)).containsExactlyInAnyOrder("pages:", "<a>$(b)\"");

@@ -301,16 +301,6 @@ class NextStepTest {
     }
 
     @Example
-    void aFileForIpv4GetsBothFamiliesWithoutARestart() {
-        World world = new World().install(3);
-        world.file = world.file.map(file -> new NodeFile(file.settings(), file.revision(), file.ring(), false));
-        assertThat(NodeFile.listensForIpv6(world.file.orElseThrow().text(""))).isFalse();
-        world.settle();
-        assertThat(NodeFile.listensForIpv6(world.file.orElseThrow().text(""))).isTrue();
-        assertThat(world.writes).hasExactlyElementsOfTypes(Action.WriteFile.class);
-    }
-
-    @Example
     void aDeadNodeCanBeRemoved() {
         World world = new World().install(4);
         world.dead.add(4);
@@ -362,7 +352,7 @@ class NextStepTest {
 
     @Example
     void theClaimsOfDifferentClustersAreNamed() {
-        Names names = new Names("cache", "db", true);
+        Names names = new Names("cache", "db");
         Controller.requireOneCluster(names, List.of(report(1, "7"), report(2, "7"), report(3, "0")));
         assertThatThrownBy(() -> Controller.requireOneCluster(names, List.of(report(1, "7"), report(4, "8"))))
                 .hasMessageContaining("data-cache-0], [cache-3 with the claim data-cache-3]");

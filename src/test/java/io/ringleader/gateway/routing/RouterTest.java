@@ -19,6 +19,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RouterTest extends RouterHarness {
@@ -321,8 +323,8 @@ class RouterTest extends RouterHarness {
 
     @Test
     void aTransactionDoesNotWaitForAPartitionThatIsBehind() {
+        side.sendLargeBatch("get");
         client.says("get " + key + "\r\n");
-        side.client().says("get " + key + "\r\n");
         side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 2 + 20);
         Client late = side.client().says("begin\r\nget " + key + "\r\n");
         side.world.runMillis(1);
@@ -439,9 +441,11 @@ class RouterTest extends RouterHarness {
         assertThat(client.heard()).startsWith("SERVER_ERROR outcome unknown");
     }
 
-    /** Sends a get of three keys. */
-    private void getThree() {
-        client.says("get " + key + " " + side.key(0, 1) + " " + side.key(0, 2) + "\r\n");
+    /** Returns a get of nine keys. While it is in flight, a single read must wait. */
+    private String largeGet() {
+        return IntStream.range(0, 9)
+                .mapToObj(number -> side.key(0, number))
+                .collect(Collectors.joining(" ", "get ", "\r\n"));
     }
 
     /** The partition answers only the first read of the request that was sent last, with a large value. */
@@ -452,27 +456,27 @@ class RouterTest extends RouterHarness {
 
     @Test
     void othersReadBeforeTheRestOfALargeGet() {
-        getThree();
+        client.says(largeGet());
         Client other = side.client().says("get " + key + "\r\n");
         answerFirstRead();
         side.answer(side.next(), Result.MISS);
         assertThat(other.heard()).isEqualTo("END\r\n");
-        assertThat(side.next().request().commandCount()).as("the rest").isEqualTo(2);
+        assertThat(side.next().request().commandCount()).as("the rest").isEqualTo(8);
     }
 
-    /** Two clients ask while an earlier read is in flight, so that their reads share the next batch. */
-    private void shareABatch(String first, Client second) {
-        side.client().says("get " + key + "\r\n");
-        Asked earlier = side.next();
-        client.says(first);
-        second.says("get " + key + "\r\n");
+    /** Two clients ask while earlier reads are in flight, so that their reads share the next batch. */
+    private void shareABatch(String ofFirst, Client second, String ofSecond) {
+        Asked earlier = side.sendLargeBatch("get");
+        client.says(ofFirst);
+        second.says(ofSecond);
+        assertThat(side.asked).isEmpty();
         side.answer(earlier, Result.MISS);
     }
 
     @Test
     void aClientThatWasNotServedYetKeepsItsPlace() {
         Client older = side.client();
-        shareABatch("get " + key + "\r\n", older);
+        shareABatch("get " + key + "\r\n", older, largeGet());
         Client newer = side.client().says("get " + key + "\r\n");
         answerFirstRead();
         side.answer(side.next(), Result.MISS);
@@ -483,17 +487,17 @@ class RouterTest extends RouterHarness {
     @Test
     void aReadPassesTheRestOfALargeGetInItsOwnBatch() {
         Client other = side.client();
-        shareABatch("get " + key + " " + side.key(0, 1) + " " + side.key(0, 2) + "\r\n", other);
+        shareABatch(largeGet(), other, "get " + key + "\r\n");
         answerFirstRead();
         side.answer(side.next(), Result.MISS);
         assertThat(other.heard()).isEqualTo("END\r\n");
-        assertThat(side.next().request().commandCount()).as("the rest").isEqualTo(2);
+        assertThat(side.next().request().commandCount()).as("the rest").isEqualTo(8);
     }
 
     @Test
     void aReadPassesAReadWhoseKeyIsLocked() {
         Client other = side.client();
-        shareABatch("get " + side.key(0, 1) + "\r\n", other);
+        shareABatch("get " + side.key(0, 1) + "\r\n", other, "get " + key + "\r\n");
         side.respond(BatchResult.ok(side.next().request().id(), 0, new byte[0]));
         side.answer(side.asked.getLast(), Result.MISS);
         assertThat(other.heard()).isEqualTo("END\r\n");
@@ -502,15 +506,15 @@ class RouterTest extends RouterHarness {
 
     @Test
     void theRestOfAGetComesBeforeLaterReadsOfItsClient() {
-        getThree();
+        client.says(largeGet());
         client.says("get " + key + "\r\n");
         answerFirstRead();
-        assertThat(side.next().request().commandCount()).isEqualTo(2);
+        assertThat(side.next().request().commandCount()).isEqualTo(8);
     }
 
     @Test
     void theRestOfAnOldGetDoesNotMakeThePartitionLookBusy() {
-        getThree();
+        client.says(largeGet());
         side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS / 2 + 100);
         side.client().says("get " + key + "\r\n");
         answerFirstRead();
@@ -561,6 +565,12 @@ class RouterTest extends RouterHarness {
         side.respond(BatchResult.ok(rest.id(), 1, new byte[] {Result.DELETED}));
         assertThat(client.closing).isTrue();
         assertThat(another.heard()).isEqualTo("DELETED\r\n");
+        side.answerAll(asked -> {
+            assertThat(asked.request().commandCount())
+                    .as("a batch that only clears its channel")
+                    .isZero();
+            side.answer(asked, Result.DELETED);
+        });
         assertThat(side.router.unfinished()).isEmpty();
     }
 
@@ -584,11 +594,11 @@ class RouterTest extends RouterHarness {
 
     @Test
     void aBatchThatSpentMostOfItsTimeInTheQueueNamesTheEarlierCommands() {
-        Asked first = sendSet();
+        Asked first = side.sendLargeBatch("delete");
         Client second = side.client().says("delete " + key + "\r\n");
         side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS * 3 / 4);
         side.asked.clear();
-        side.answer(first, Result.STORED);
+        side.answer(first, Result.DELETED);
         answerAttempts(ClientSide.COMMAND_TIMEOUT_MILLIS / 2, asked -> side.fail(asked, Status.NOT_LEADER));
         assertThat(second.heard())
                 .startsWith("SERVER_ERROR not applied")

@@ -6,6 +6,7 @@ import io.ringleader.gateway.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
 import io.ringleader.node.SessionHarness;
+import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.Vote;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,10 @@ class ConversationSessionTest extends SessionHarness {
         assertThat(client.heard())
                 .startsWith("OK\r\nSTORED\r\nSERVER_ERROR outcome unknown")
                 .endsWith("\r\n");
-        assertThat(side.asked).isEmpty();
+        assertThat(side.asked)
+                .extracting(Asked::op)
+                .as("the second set is missing")
+                .containsExactly(Op.WITHDRAW);
         assertThat(client.closing).isTrue();
     }
 

@@ -43,8 +43,7 @@ class StopDetectorTest {
     @ValueSource(strings = {"%s", "begin\r\n%scommit\r\n"})
     void commandsThatWaitedDuringAStopHaveNoEffect(String later) {
         side.world.runMillis(1_000);
-        side.client().says(command);
-        side.next();
+        side.sendLargeBatch("delete");
         String set = "set " + side.key(1, 0) + " 0 0 3\r\nold\r\n";
         Client client = side.client().says("incr " + side.key(0, 1) + " 1\r\n" + later.formatted(set));
         assertThat(side.asked).isEmpty();

@@ -146,7 +146,7 @@ class TwoPhaseCommitTest {
         answer(Op.PREPARE, Vote.BUSY, Vote.BUSY);
         side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS - LONGEST_PAUSE_MILLIS);
         side.world.runMillis(2 * LONGEST_PAUSE_MILLIS);
-        assertThat(client.heard()).isEqualTo("SERVER_ERROR not applied: busy, other transactions hold its keys\r\n");
+        assertThat(client.heard()).startsWith("SERVER_ERROR not applied: busy");
     }
 
     /** The process is stopped while the transaction waits for its next attempt. */

@@ -248,6 +248,7 @@ class LinkTest {
             ManualLink each = ManualLink.identified(cluster);
             for (int channel = 0; channel < ChannelIds.CHANNELS; channel++) {
                 each.ask(each.writes(0, channel, commands));
+                cluster.runMillis(5); // the node measures its results at this interval
             }
         }
     }

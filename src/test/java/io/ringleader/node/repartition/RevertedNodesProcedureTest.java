@@ -271,7 +271,7 @@ class RevertedNodesProcedureTest {
         for (int node : movedAway.keySet()) {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             StoppedCluster.Opener opener =
-                    path -> new StoppedNode(path, movedAway.get(node), file.name(), node, () -> {});
+                    path -> new StoppedNode(path, movedAway.get(node), file.name(), () -> {}, false);
             new StoppedCluster(List.of(Path.of("moved")), 0, opener).backUp(out, unread);
             byte[] backup = out.toByteArray();
             Restoration restore =

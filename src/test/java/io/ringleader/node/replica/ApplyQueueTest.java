@@ -9,7 +9,6 @@ import io.ringleader.raft.Created;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.HardState;
-import io.ringleader.raft.Message;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.store.PartitionStore;
@@ -62,10 +61,7 @@ class ApplyQueueTest extends RaftHostHarness {
         storeLoop.hold();
         writeAndCommit();
         BatchRequest read = ask(read());
-        world.runMillis(HEARTBEAT_MILLIS);
-        List<Message.Heartbeat> heartbeats = sent(Message.Heartbeat.class);
-        long round = heartbeats.get(heartbeats.size() - 1).readRound();
-        deliver("2>1 HeartbeatReply t" + group.raft.term() + " round " + round);
+        confirmReads();
         assertThat(statusOf(read)).isEqualTo(Status.BUSY);
     }
 

@@ -65,8 +65,7 @@ class RaftHostTest extends RaftHostHarness {
         world.runMillis(1_500);
         receive("2>1 Heartbeat t5 commit 1 round 0");
         BatchRequest read = follow();
-        deliver(new Message.ReadIndexReply(
-                2, 1, 5, sent(Message.ReadIndex.class).get(0).ask(), 1));
+        confirmReads(1);
         assertThat(statusOf(read)).isEqualTo(BatchResult.Status.LOST);
         assertThat(responses.get(responses.size() - 1).leader()).isEqualTo(2);
     }
@@ -245,7 +244,7 @@ class RaftHostTest extends RaftHostHarness {
         assertThat(reads).extracting(this::statusOf).containsExactly(BatchResult.Status.BUSY, null, null);
 
         acknowledge();
-        deliver("2>1 HeartbeatReply t" + group.raft.term() + " round 1");
+        confirmReads();
 
         assertThat(reads)
                 .extracting(this::statusOf)
@@ -275,7 +274,7 @@ class RaftHostTest extends RaftHostHarness {
     void aMalformedReadDoesNotStopTheNode() {
         becomeLeader();
         BatchRequest malformed = ask(new BatchRequest(2, nextRequest++, PARTITION, false, 5, read().bytes()));
-        deliver("2>1 HeartbeatReply t" + group.raft.term() + " round 1");
+        confirmReads();
         assertThat(statusOf(malformed)).isEqualTo(BatchResult.Status.REFUSED);
     }
 

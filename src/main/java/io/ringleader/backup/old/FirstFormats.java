@@ -1,8 +1,10 @@
-package io.ringleader.storage;
+package io.ringleader.backup.old;
 
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Created;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.ClusterFile;
+import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.CheckedText;
 import io.ringleader.storage.disk.DamagedFileException;
 import io.ringleader.storage.disk.Disk;
@@ -91,7 +93,7 @@ public final class FirstFormats extends ReadOnlyDisk {
     }
 
     /** Does the same as {@link NodeLoader#inspect(Disk)}, for a data directory of commit 6e06ac9. */
-    public static NodeLoader.Seen inspect(Disk disk) throws IOException {
+    static NodeLoader.Seen inspect(Disk disk) throws IOException {
         FirstFormats files = new FirstFormats(disk);
         ClusterFile cluster = new ClusterFile(0, files.partitions, 0, false, new byte[0]);
         return NodeLoader.inspect(files, cluster, new Snapshots(files));

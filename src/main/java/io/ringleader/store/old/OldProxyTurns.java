@@ -1,20 +1,21 @@
-package io.ringleader.store.transaction;
+package io.ringleader.store.old;
 
 import io.ringleader.store.command.ByteWriter;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * The keys that are reserved for proxies of release 0.10.0. Their transactions have no start times, so they cannot wait in the
- * {@link LockQueue}, and would never find a popular key free.
+ * {@code LockQueue}, and would never find a popular key free.
  *
  * <p>When such a transaction keeps losing, its proxy sends a read of the key through the log. If this read meets a lock, the key is
  * reserved: transactions with start times wait until a transaction without a start time has committed the key, or until the time is up.
  * The reservations are part of the replicated state.
  */
-final class OldProxyTurns {
+public final class OldProxyTurns {
     private static final int KEYS_MAX = 1_024;
 
     /** By the hash of a key: the time of the partition at which the reservation ends. */
@@ -23,24 +24,24 @@ final class OldProxyTurns {
     private final LongConsumer onFreed;
 
     /** @param onFreed called with the hash of each key whose reservation ends */
-    OldProxyTurns(LongConsumer onFreed) {
+    public OldProxyTurns(LongConsumer onFreed) {
         this.onFreed = onFreed;
     }
 
-    void reserve(long hash, long nowMillis) {
+    public void reserve(long hash, long endMillis) {
         if (untilMillis.size() < KEYS_MAX) {
-            untilMillis.putIfAbsent(hash, nowMillis + LockBans.AWAITED_MILLIS);
+            untilMillis.putIfAbsent(hash, endMillis);
         }
     }
 
-    void end(long hash) {
+    public void end(long hash) {
         if (covers(hash)) {
             untilMillis.remove(hash);
             onFreed.accept(hash);
         }
     }
 
-    void removeExpired(long nowMillis) {
+    public void removeExpired(long nowMillis) {
         if (!isEmpty()) {
             List.copyOf(untilMillis.keySet()).stream()
                     .filter(hash -> untilMillis.get(hash) <= nowMillis)
@@ -48,15 +49,15 @@ final class OldProxyTurns {
         }
     }
 
-    boolean covers(long hash) {
+    public boolean covers(long hash) {
         return !isEmpty() && untilMillis.containsKey(hash);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return untilMillis.isEmpty();
     }
 
-    void writeTo(ByteWriter out) {
+    public void writeTo(ByteWriter out) {
         out.putInt(untilMillis.size());
         untilMillis.forEach((hash, millis) -> {
             out.putLong(hash);
@@ -64,9 +65,10 @@ final class OldProxyTurns {
         });
     }
 
-    void readFrom(FieldReader in) {
-        for (int left = in.readCount(2 * Long.BYTES); left > 0; left--) {
-            untilMillis.put(in.readLong(), in.readLong());
+    /** @param in the numbers that {@link #writeTo} has written after the count */
+    public void readFrom(int count, LongSupplier in) {
+        for (int left = count; left > 0; left--) {
+            untilMillis.put(in.getAsLong(), in.getAsLong());
         }
     }
 }
