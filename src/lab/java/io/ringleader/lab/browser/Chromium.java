@@ -29,6 +29,17 @@ public final class Chromium implements AutoCloseable {
                     + "\"src/lab/bin/install.sh chromium\" installs one.";
     private static final long ANSWER_SECONDS = 60;
     private static final String LISTENING = "DevTools listening on ";
+    private static final int HELD_MILLIS = 120;
+    private static final String MIDDLE_OF = """
+            selector => {
+              const element = document.querySelector(selector);
+              if (!element?.checkVisibility()) {
+                throw new Error('The page shows no ' + selector);
+              }
+              element.scrollIntoView({ block: 'nearest', behavior: 'instant' });
+              const box = element.getBoundingClientRect();
+              return [box.left + box.width / 2, box.top + box.height / 2];
+            }""";
 
     private final Process process;
     private final WebSocket socket;
@@ -154,14 +165,36 @@ public final class Chromium implements AutoCloseable {
         drawn();
     }
 
+    /** Scrolls to the first element that matches the selector, and clicks its middle. */
+    public void click(String selector) throws InterruptedException {
+        List<?> middle = (List<?>) evaluate("(" + MIDDLE_OF + ")(" + JsonReader.quoted(selector) + ")");
+        click((Double) middle.get(0), (Double) middle.get(1));
+    }
+
+    /** Clicks as a person does, with a held button. A page loses such a click if it replaces the element meanwhile. */
     public void click(double x, double y) throws InterruptedException {
-        for (String type : List.of("mousePressed", "mouseReleased")) {
-            call(
-                    "Input.dispatchMouseEvent",
-                    "{\"type\": \"" + type + "\", \"button\": \"left\", \"clickCount\": 1, \"x\": " + x + ", \"y\": "
-                            + y + "}");
-        }
+        mouseDown(x, y);
+        evaluate("new Promise(done => setTimeout(done, " + HELD_MILLIS + "))");
+        mouseUp(x, y);
+    }
+
+    /** Moves the mouse to the point, and holds its left button until {@link #mouseUp}. */
+    public void mouseDown(double x, double y) throws InterruptedException {
+        mouse("mouseMoved", "none", x, y);
+        mouse("mousePressed", "left", x, y);
+    }
+
+    /** Releases the left button at the point, and waits until the page has been drawn. */
+    public void mouseUp(double x, double y) throws InterruptedException {
+        mouse("mouseReleased", "left", x, y);
         drawn();
+    }
+
+    private void mouse(String type, String button, double x, double y) throws InterruptedException {
+        call(
+                "Input.dispatchMouseEvent",
+                "{\"type\": \"" + type + "\", \"button\": \"" + button + "\", \"clickCount\": 1, \"x\": " + x
+                        + ", \"y\": " + y + "}");
     }
 
     public void dark(boolean dark) throws InterruptedException {
