@@ -15,6 +15,7 @@ import io.ringleader.storage.DamagedFiles;
 import io.ringleader.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,10 @@ final class Machine {
 
     /** The id of the log with which the node was reverted as the only voter of a partition; otherwise 0. */
     private long soleVoterLog;
+    /** The disks that knew the lost state of that log when the machine was reverted. */
+    private List<MemoryDisk> witnesses = List.of();
+
+    private boolean isProcessUnaware;
 
     private final ClusterOptions options;
 
@@ -126,7 +131,7 @@ final class Machine {
             throws IOException {
         starts++;
         process = world.process(host, clock::trueNanosOf);
-        process.refusesClients = hasSoleVoterLog();
+        isProcessUnaware = hasSoleVoterLog();
         process.setLookUpMillis(options.lookUpMillis);
         process.waitForDisk(() -> disk.workNanos(syncNanos, options.readNanosPerByte, options.writeNanosPerByte));
         Limits limits = options.limits();
@@ -198,9 +203,13 @@ final class Machine {
     }
 
     /** Called when the disk was reverted to the snapshot. */
-    void revert(MachineSnapshot snapshot) {
+    void revert(MachineSnapshot snapshot, Collection<Machine> all) {
         reverted.addAll(everStarted);
         soleVoterLog = snapshot.hasSoleVoter() ? snapshot.log() : 0;
+        witnesses = all.stream()
+                .map(each -> each.disk)
+                .filter(snapshot::isOlderThanMarkOn)
+                .toList();
         newlySetAside(); // the snapshot may have files that the node set aside before it was taken
     }
 
@@ -212,10 +221,21 @@ final class Machine {
 
     /**
      * Returns whether the node was reverted to a time when it was the only voter of a partition, and no other node has
-     * told it yet. Such a node serves old data and cannot know it, so no checked client gets a connection.
+     * told it yet. Such a node serves old data and cannot know it.
      */
     boolean isUnaware() {
-        return isUp() ? process.refusesClients : hasSoleVoterLog();
+        return isUp() ? isProcessUnaware : hasSoleVoterLog();
+    }
+
+    /**
+     * Returns whether clients of this node may get the old data of a running, unaware node. Either this node is unaware, or
+     * its disk is too new to know the lost state, so it trusts the unaware node. Both cases are outside the guarantees
+     * (docs/rare-procedures.md), so no checked client gets a connection.
+     */
+    boolean mayServeOldData(Collection<Machine> all) {
+        return all.stream()
+                .filter(each -> each.isUp() && each.isUnaware())
+                .anyMatch(unaware -> unaware == this || !unaware.witnesses.contains(disk));
     }
 
     /**
@@ -227,8 +247,8 @@ final class Machine {
             reverted.addAll(everStarted);
             rafts.clear();
         }
-        boolean wasUnaware = process.refusesClients;
-        process.refusesClients = false;
+        boolean wasUnaware = isProcessUnaware;
+        isProcessUnaware = false;
         return wasUnaware;
     }
 

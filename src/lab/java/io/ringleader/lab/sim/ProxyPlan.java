@@ -3,6 +3,7 @@ package io.ringleader.lab.sim;
 import static io.ringleader.lab.sim.Draws.pick;
 
 import io.ringleader.config.HostPort;
+import io.ringleader.config.Limits;
 import io.ringleader.config.Schema;
 import io.ringleader.proxy.ProxyOptions;
 import io.ringleader.store.command.ChannelIds;
@@ -26,6 +27,9 @@ record ProxyPlan(int count, int percent, int ids, int reservedTicks, long stateM
 
     /** One refused transaction exceeds this limit, so leaders soon fence off its proxy. */
     static final long TINY_BYTES = 200;
+
+    /** No real node has a lower limit. */
+    static final long REAL_BYTES = Limits.usual(1, 1, 1).proxyStateMaxBytes();
 
     static final ProxyPlan NONE = usual(0, 0);
 

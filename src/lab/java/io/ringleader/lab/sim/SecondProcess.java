@@ -61,7 +61,7 @@ public final class SecondProcess {
     static SecondProcess inPlaceOf(SimCluster cluster, int id, MemoryDisk disk, ClusterConfig file) {
         SecondProcess second =
                 withFile(cluster, id, disk.copy(cluster.world().random().nextLong()), file);
-        second.machine.process.refusesClients = true;
+        second.machine.process.refusesClients = () -> true;
         return second;
     }
 

@@ -203,6 +203,10 @@ public class SimCluster implements Target {
                 new SimRestart(this, machine),
                 partition -> observersOf(machine, partition));
         machine.process.onLoopFailure((loop, cause) -> failed(machine, loop, cause));
+        machine.process.refusesClients = () -> machine.mayServeOldData(machines.values());
+        if (machine.isUnaware()) {
+            world.loseRefusedClients();
+        }
         return new Node(config, machine.id, environment);
     }
 
@@ -370,7 +374,7 @@ public class SimCluster implements Target {
     /** Puts the disk of the node back to an earlier copy. The node must be down. */
     public void revert(int id, MachineSnapshot snapshot) {
         replaceDisk(id, snapshot.disk().copy(world.random().nextLong()));
-        machines.get(id).revert(snapshot);
+        machines.get(id).revert(snapshot, machines.values());
     }
 
     /** See {@link Machine#isUnaware}. */

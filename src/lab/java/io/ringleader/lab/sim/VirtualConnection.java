@@ -386,6 +386,10 @@ final class VirtualConnection implements Connection, Keeper {
         }
     }
 
+    boolean hasRefusedClient() {
+        return other.process.hasCheckedClients() && process.refusesClients.getAsBoolean();
+    }
+
     boolean isBetween(String one, String another) {
         String here = process.host();
         String there = other.process.host();

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -44,8 +45,8 @@ public final class VirtualProcess {
 
     private LoopFailureHandler failureHandler = VirtualProcess::rethrow;
     private boolean alive = true;
-    /** Whether connections of the checked clients and their proxies are refused, see {@link Machine#isUnaware}. */
-    boolean refusesClients;
+    /** Whether connections of the checked clients and their proxies are refused, see {@link Machine#mayServeOldData}. */
+    BooleanSupplier refusesClients = () -> false;
     /** How long the process needs to look up the address of a host. */
     private long lookUpNanos;
 

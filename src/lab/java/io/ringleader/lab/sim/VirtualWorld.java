@@ -385,7 +385,8 @@ public final class VirtualWorld implements Clock, World {
         }
         if (listener == null
                 || !listener.process().isAlive()
-                || (listener.process().refusesClients && process.hasCheckedClients())
+                || (process.hasCheckedClients()
+                        && listener.process().refusesClients.getAsBoolean())
                 || links.of(process.host(), listener.process().host()).rejects) {
             loop.execute(() -> {
                 handler.onRefused();
@@ -427,6 +428,11 @@ public final class VirtualWorld implements Clock, World {
         if (rejects) {
             open.stream().filter(each -> each.isBetween(one, other)).toList().forEach(VirtualConnection::lose);
         }
+    }
+
+    /** Resets the connections of checked clients at each process that now refuses these clients. */
+    void loseRefusedClients() {
+        open.stream().filter(VirtualConnection::hasRefusedClient).toList().forEach(VirtualConnection::lose);
     }
 
     /** Ends all connections of a process that was killed, and drops its timers, which would keep it in memory. */
