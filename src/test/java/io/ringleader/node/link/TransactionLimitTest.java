@@ -157,4 +157,19 @@ class TransactionLimitTest {
         cluster.runMillis(4 * cluster.options().commandTimeoutMillis);
         assertThat(flood(ManualLink.identified(cluster), 0, 100, 1, ALL)).isGreaterThan(roomAtFirst * 9 / 10);
     }
+
+    @Test
+    void aTransactionThatFailsForLackOfRoomSaysSo() {
+        TextClient client = new SimProxy(cluster, 1).awaitReady().client();
+        String sets = TextClient.set(newKeyOf(0), 0, "v") + "\r\n" + TextClient.set(newKeyOf(1), 0, "v") + "\r\n";
+        flood(link, 0, 1, 1_024, 0, 1);
+        List<String> answers = new ArrayList<>();
+        client.send(TextClient.transaction(sets), answers::add);
+        while (answers.isEmpty()) {
+            flood(
+                    link, 0, 1, 1_024, 0,
+                    1); // takes the room again when the leaders have aborted the earlier transactions
+        }
+        assertThat(answers.get(0)).startsWith("SERVER_ERROR not applied: busy, the transactions of proxies");
+    }
 }
