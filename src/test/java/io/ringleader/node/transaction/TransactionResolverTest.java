@@ -93,6 +93,28 @@ class TransactionResolverTest {
         assertThat(side.next().op()).isEqualTo(Op.ABORT);
     }
 
+    @Test
+    void aSettlementThatHasFailedIsRepeatedAtTheNextReport() {
+        reportLockOfSilentNode();
+        side.fail(side.next(), BatchResult.Status.DISK_FULL);
+        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS);
+        assertThat(side.asked).isEmpty();
+        reportLockOfSilentNode();
+        assertThat(side.next().op()).isEqualTo(Op.SETTLE);
+    }
+
+    @Test
+    void aCommitThatHasFailedIsRepeatedAtTheNextReport() {
+        reportLockOfSilentNode();
+        side.vote(side.next(), Vote.YES);
+        side.fail(side.next(), BatchResult.Status.DISK_FULL);
+        side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS);
+        assertThat(side.asked).isEmpty();
+        reportLockOfSilentNode();
+        side.vote(side.next(), Vote.YES);
+        assertThat(side.next().op()).isEqualTo(Op.COMMIT);
+    }
+
     /** Returns the request to the second partition. */
     private ClientSide.Asked refuseInFirstOfTwoPartitions() {
         TransactionId id = new TransactionId(1, side.router.incarnation.current() - 1, 1);
