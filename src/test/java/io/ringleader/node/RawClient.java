@@ -1,5 +1,6 @@
 package io.ringleader.node;
 
+import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
 import java.nio.ByteBuffer;
@@ -16,6 +17,11 @@ public final class RawClient implements ConnectionHandler {
     public RawClient(OneThreadCluster cluster, int node, String first) {
         unsent = first;
         cluster.connect(node, this);
+    }
+
+    public RawClient(SimProxy proxy, String first) {
+        unsent = first;
+        proxy.connect(this);
     }
 
     public void says(String text) {

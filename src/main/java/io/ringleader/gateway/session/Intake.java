@@ -13,7 +13,6 @@ import io.ringleader.memcached.TransactionText;
 import io.ringleader.memcached.VersionWriter;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Part;
-import java.util.Optional;
 
 /**
  * Receives the requests of one connection from the parser, and adds them to the queue as commands. For a {@code set}, the
@@ -21,7 +20,6 @@ import java.util.Optional;
  */
 final class Intake implements RequestHandler {
     private final ClientServices services;
-    private final Optional<NodeCommands> node;
     private final ClientConnection client;
     private final CommandQueue queue;
     private final OpenSession session;
@@ -56,7 +54,6 @@ final class Intake implements RequestHandler {
         this.solo = solo;
         this.departure = departure;
         services = parts.services;
-        node = parts.node;
         client = parts.client;
         queue = parts.queue;
     }
@@ -97,7 +94,7 @@ final class Intake implements RequestHandler {
     private void addPlain(Request request, int toPartition, long ofKey) {
         expect(!isAudited() || backpressure.hasClaimed(), "a command is read only after its memory was claimed");
         Command added = queue.add(Command.Type.PLAIN, request);
-        added.replyWith(node.isPresent() ? node.get().watched(request, client.number) : request.reply());
+        added.replyWith(services.watchers().watched(request, client.number));
         added.route(request, toPartition, ofKey, firstNumber, multiKeyGet);
         if (added.isWrite() && request.isRetrieval()) {
             added.expect(request.keyLength() + services.limits().itemMaxBytes() + Command.OVERHEAD_BYTES);

@@ -2,12 +2,9 @@ package io.ringleader.gateway.session;
 
 import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.memcached.Administration;
-import io.ringleader.memcached.Reply;
-import io.ringleader.memcached.Request;
 import io.ringleader.net.Connection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -29,17 +26,6 @@ public interface NodeCommands {
 
     /** Begins to read the items of a partition; empty while too many backups are reading them. */
     Optional<Dump> beginBackup(Administration.Backup backup);
-
-    /** Begins to send events to the connection. Returns false if there are too many watchers already. */
-    boolean addWatcher(Connection connection, Set<Administration.Topic> topics);
-
-    void removeWatcher(Connection connection);
-
-    /** Returns the reply of the request. If watchers want such requests, this reply also tells them the result. */
-    Reply watched(Request request, int session);
-
-    /** Returns the reply that {@link #watched} has wrapped, which tells the watchers nothing. */
-    Reply unwatched(Reply reply);
 
     /** Changes the ring or the settings. If the order has a mistake, {@code refuse} receives a sentence that explains it. */
     void changeRing(byte[] order, ResultHandler handler, Consumer<String> refuse);

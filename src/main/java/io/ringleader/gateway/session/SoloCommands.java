@@ -120,6 +120,9 @@ final class SoloCommands {
         } else if (transaction.isOpen()) {
             closeIfLastCommand(command);
             refuse(number, false);
+        } else if (command instanceof Administration.Watch watch
+                && (node.isPresent() || !watch.topics().contains(Administration.Topic.RAFT))) {
+            watch(watch, reply);
         } else if (node.isEmpty()) {
             closeIfLastCommand(command);
             reply.accept(refusalOfProxy(command));
@@ -143,8 +146,6 @@ final class SoloCommands {
             node.get().recover(recover.words(), reply);
         } else if (command instanceof Administration.Repartition order) {
             node.get().repartition(order.words(), reply);
-        } else if (command instanceof Administration.Watch watch) {
-            watch(watch, reply);
         } else if (command instanceof Administration.Shutdown shutdown) {
             shutdown(shutdown.hasValidMode(), reply);
         } else {
@@ -180,7 +181,7 @@ final class SoloCommands {
      * killed backup would keep transactions waiting for seconds.
      */
     void onClosed() {
-        node.ifPresent(commands -> commands.removeWatcher(client.socket()));
+        services.watchers().remove(client.socket());
         if (listing != null) {
             listing.end();
         }
@@ -213,7 +214,7 @@ final class SoloCommands {
     }
 
     private void watch(Administration.Watch watch, Consumer<byte[]> reply) {
-        isWatching = node.orElseThrow().addWatcher(client.socket(), watch.topics());
+        isWatching = services.watchers().add(client.socket(), watch.topics());
         if (!isWatching) {
             cancellation.giveUp();
         }

@@ -20,6 +20,7 @@
  *   pipelines                        CurrentStep, Together, Runs
  *   transactions                     OneShotTransactions, OpenTransaction, InteractiveTransaction
  *   logins, flush_all, stats, lists  Login, SoloCommands
+ *   watch                            Watchers
  *   what only a node answers         NodeCommands, NodeQueries
  * </pre>
  *

@@ -1,15 +1,12 @@
 package io.ringleader.node.admin;
 
+import io.ringleader.memcached.UrlKeys;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.item.Item;
 import java.nio.charset.StandardCharsets;
 
-/**
- * Writes lines about items, in the formats of memcached's {@code lru_crawler metadump}, {@code stats cachedump} and
- * {@code watch}.
- */
+/** Writes lines about items, in the formats of memcached's {@code lru_crawler metadump} and {@code stats cachedump}. */
 final class ItemLines {
-    private static final byte[] HEX = "0123456789ABCDEF".getBytes(StandardCharsets.US_ASCII);
     private static final long MILLIS_PER_SECOND = 1000;
 
     private ItemLines() {}
@@ -22,7 +19,7 @@ final class ItemLines {
      */
     static boolean metadump(Item item, long expiresAtMillis, ByteWriter out) {
         text("key=", out);
-        key(item.data(), item.keyOffset(), item.valueOffset(), out);
+        UrlKeys.write(item.data(), item.keyOffset(), item.valueOffset(), out);
         long exp = expiresAtMillis == Item.NEVER ? -1 : expiresAtMillis / MILLIS_PER_SECOND;
         text(
                 " exp=" + exp + " la=0 cas=" + Long.toUnsignedString(item.cas()) + " fetch=no cls=1 size="
@@ -48,33 +45,6 @@ final class ItemLines {
         out.putBytes(item.data(), item.keyOffset(), item.keyLength());
         text(" [" + item.valueLength() + " b; " + expiresAtSeconds + " s]\r\n", out);
         return true;
-    }
-
-    /**
-     * Writes the key as in a URL: all bytes except letters, digits and {@code -._~} become a percent sign and two
-     * hexadecimal digits.
-     */
-    static void key(byte[] bytes, int from, int to, ByteWriter out) {
-        for (int i = from; i < to; i++) {
-            int b = bytes[i] & 0xff;
-            if (isPlain(b)) {
-                out.putByte(b);
-            } else {
-                out.putByte('%');
-                out.putByte(HEX[b >> 4]);
-                out.putByte(HEX[b & 0xf]);
-            }
-        }
-    }
-
-    private static boolean isPlain(int b) {
-        return (b >= 'a' && b <= 'z')
-                || (b >= 'A' && b <= 'Z')
-                || (b >= '0' && b <= '9')
-                || b == '-'
-                || b == '.'
-                || b == '_'
-                || b == '~';
     }
 
     static void text(String text, ByteWriter out) {

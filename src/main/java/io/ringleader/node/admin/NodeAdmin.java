@@ -4,19 +4,15 @@ import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.gateway.session.Dump;
 import io.ringleader.gateway.session.NodeCommands;
 import io.ringleader.memcached.Administration;
-import io.ringleader.memcached.Reply;
-import io.ringleader.memcached.Request;
 import io.ringleader.net.Connection;
 import io.ringleader.node.repartition.RepartitionOrders;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** Passes each of the {@link NodeCommands} to the part of the node that executes it. */
 public record NodeAdmin(
         KeyDumps dumps,
-        Watchers watchers,
         RingOrders ringOrders,
         RecoveryOrders recoveryOrders,
         RepartitionOrders repartitionOrders,
@@ -41,26 +37,6 @@ public record NodeAdmin(
     @Override
     public Optional<Dump> beginBackup(Administration.Backup backup) {
         return dumps.backupOf(backup);
-    }
-
-    @Override
-    public boolean addWatcher(Connection connection, Set<Administration.Topic> topics) {
-        return watchers.add(connection, topics);
-    }
-
-    @Override
-    public void removeWatcher(Connection connection) {
-        watchers.remove(connection);
-    }
-
-    @Override
-    public Reply watched(Request request, int session) {
-        return watchers.watched(request, session);
-    }
-
-    @Override
-    public Reply unwatched(Reply reply) {
-        return Watchers.unwatched(reply);
     }
 
     @Override

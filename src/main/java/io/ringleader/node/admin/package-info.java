@@ -1,5 +1,5 @@
 /**
- * Executes the commands that only a node can answer: lists of keys, backups, {@code watch}, and the orders for the ring and for
+ * Executes the commands that only a node can answer: lists of keys, backups, and the orders for the ring and for
  * recoveries. Sessions see only the interface that {@link io.ringleader.node.admin.NodeAdmin} implements.
  *
  * <p>Only the client loop uses the classes of this package, unless a comment names another loop.

@@ -10,7 +10,6 @@ import io.ringleader.gateway.routing.Router;
 import io.ringleader.gateway.session.ClientStats;
 import io.ringleader.gateway.transaction.Coordinator;
 import io.ringleader.node.Environment;
-import io.ringleader.node.admin.Watchers;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.cluster.ClusterEntry;
 import io.ringleader.node.replica.RaftHost;
@@ -45,7 +44,6 @@ public record NodeParts(
         RaftHost raft,
         StoreHost store,
         Readiness readiness,
-        Watchers watchers,
         DiskWatch disk,
         Trash trash,
         long processId,

@@ -6,6 +6,7 @@ import static io.ringleader.memcached.BinaryPackets.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.session.Watchers;
 import io.ringleader.memcached.Credentials;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Client;
@@ -154,9 +155,9 @@ class AdministrationSessionTest {
     void aWatcherThatHasLeftCostsNothing() {
         Client watcher = open.client();
         watcher.says("watch\r\n");
-        assertThat(open.admin.watchers().count()).isEqualTo(1);
+        assertThat(open.services.watchers().count()).isEqualTo(1);
         watcher.disappears();
-        assertThat(open.admin.watchers().count()).isZero();
+        assertThat(open.services.watchers().count()).isZero();
     }
 
     @Test

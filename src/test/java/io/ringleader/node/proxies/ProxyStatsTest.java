@@ -6,6 +6,7 @@ import io.ringleader.gateway.session.NodeCommands;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
+import io.ringleader.node.RawClient;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -73,5 +74,30 @@ class ProxyStatsTest {
             assertThat(List.of(client.ask(unknown), cluster.client(1).ask(unknown)))
                     .containsOnly("ERROR");
         }
+    }
+
+    @Test
+    void noStatisticThatClientsDivideByIsZero() {
+        for (TextClient asker : List.of(client, cluster.client(1))) {
+            assertThat(asker.ask("stats") + asker.ask("stats settings") + asker.ask("stats slabs"))
+                    .contains("STAT limit_maxbytes ", "STAT maxbytes ", "STAT 1:total_chunks ")
+                    .doesNotContainPattern("STAT (uptime|(limit_)?maxbytes|max_connections|maxconns|(num_)?threads"
+                            + "|item_size_max|(1:)?chunk_size|1:total_pages|1:total_chunks) 0\r\n");
+        }
+    }
+
+    @Test
+    void aWatcherSeesTheCommandsOfTheClientsOfItsProxy() {
+        SimProxy proxy = new SimProxy(cluster, 2).awaitReady();
+        RawClient watcher = new RawClient(proxy, "watch fetchers mutations\r\n");
+        cluster.runMillis(100);
+        TextClient application = proxy.client();
+        application.ask(TextClient.set("seen", 0, "v"));
+        application.ask("get seen");
+        cluster.runMillis(100);
+        assertThat(watcher.text())
+                .startsWith("OK\r\n")
+                .contains("type=item_store key=seen status=stored", "type=item_get key=seen status=found");
+        assertThat(application.ask("stats")).contains("STAT log_watchers 1\r\n", "STAT log_watcher_sent 2\r\n");
     }
 }

@@ -148,7 +148,7 @@ class ProxyTest {
                 "lru_crawler metadump all",
                 "stats cachedump 1 0",
                 "stats raft",
-                "watch",
+                "watch raft",
                 "shutdown",
                 "backup hold 1 1",
                 "backup flush",

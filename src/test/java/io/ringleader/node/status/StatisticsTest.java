@@ -103,7 +103,6 @@ class StatisticsTest {
                         null,
                         null,
                         null,
-                        null,
                         0,
                         null,
                         null,

@@ -1,4 +1,4 @@
-package io.ringleader.node.admin;
+package io.ringleader.gateway.session;
 
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
@@ -6,10 +6,8 @@ import io.ringleader.memcached.Administration.Topic;
 import io.ringleader.memcached.Operation;
 import io.ringleader.memcached.Reply;
 import io.ringleader.memcached.Request;
+import io.ringleader.memcached.UrlKeys;
 import io.ringleader.net.Connection;
-import io.ringleader.node.Environment;
-import io.ringleader.node.replica.RaftHost;
-import io.ringleader.node.replica.RaftWatch;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultReader;
@@ -61,21 +59,11 @@ public final class Watchers {
         this.clock = clock;
     }
 
-    /** Creates the object for a node whose Raft groups can be watched, too. */
-    public static Watchers of(Environment env, RaftHost raft) {
-        Watchers watchers = new Watchers(env.clock());
-        RaftWatch.Listener listener =
-                (wallMillis, event) -> env.clientLoop().execute(() -> watchers.publish(Topic.RAFT, wallMillis, event));
-        watchers.onRaftWanted(
-                wanted -> env.raftLoop().execute(() -> raft.watch().listen(wanted ? listener : null)));
-        return watchers;
-    }
-
     /**
      * Sets the listener. It is called with true when the first watcher of Raft begins, and with false when the last
      * watcher of Raft ends.
      */
-    void onRaftWanted(Consumer<Boolean> listener) {
+    public void onRaftWanted(Consumer<Boolean> listener) {
         raftWanted = listener;
     }
 
@@ -83,12 +71,11 @@ public final class Watchers {
         return watchers.size();
     }
 
-    public long linesSent() {
-        return linesSent;
-    }
-
-    public long linesSkipped() {
-        return linesSkipped;
+    /** Reports the counters by their names in {@code stats}. */
+    public void report(BiConsumer<String, Long> stat) {
+        stat.accept("log_watchers", (long) count());
+        stat.accept("log_watcher_sent", linesSent);
+        stat.accept("log_watcher_skipped", linesSkipped);
     }
 
     /** Adds a watcher. Returns false if there are too many watchers already. */
@@ -149,7 +136,7 @@ public final class Watchers {
      *
      * @param event the line without time stamp, number and line break
      */
-    void publish(Topic topic, long wallMillis, String event) {
+    public void publish(Topic topic, long wallMillis, String event) {
         if (topic == Topic.RAFT && raftListener != null) {
             raftListener.accept(wallMillis, event);
         }
@@ -234,7 +221,7 @@ public final class Watchers {
 
         private String keyText() {
             ByteWriter out = new ByteWriter();
-            ItemLines.key(key, 0, key.length, out);
+            UrlKeys.write(key, 0, key.length, out);
             return new String(out.array(), 0, out.length(), StandardCharsets.US_ASCII);
         }
 
