@@ -1,6 +1,7 @@
 package io.ringleader.loop;
 
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
@@ -10,6 +11,9 @@ import java.nio.file.NotDirectoryException;
  * Describes failures for messages. Some exceptions of the JDK name only a file and no reason, and some have no message.
  */
 public final class Reason {
+    /** What a {@link java.net.Socket} says instead of throwing an {@link UnsupportedAddressTypeException}. */
+    private static final String NO_IPV6 = "Protocol family unavailable";
+
     private Reason() {}
 
     /** The reason, without a full stop. */
@@ -19,6 +23,9 @@ public final class Reason {
         }
         if (failure instanceof UnresolvedAddressException) {
             return "the host name is unknown";
+        }
+        if (failure instanceof UnsupportedAddressTypeException || NO_IPV6.equals(failure.getMessage())) {
+            return "this machine has no IPv6, so use an IPv4 address";
         }
         String message = failure.getMessage();
         return message == null || message.isBlank() ? failure.getClass().getSimpleName() : message;

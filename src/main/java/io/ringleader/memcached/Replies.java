@@ -54,6 +54,11 @@ public final class Replies {
 
     private Replies() {}
 
+    static byte[] lineTooLong(int maxBytes) {
+        return line(
+                "CLIENT_ERROR a line may have up to " + maxBytes + " bytes; send a value after the line of its set");
+    }
+
     static byte[] getTooLong(long maxBytes) {
         return line("CLIENT_ERROR the line of a get may have up to " + maxBytes + " bytes; ask for fewer keys at once");
     }

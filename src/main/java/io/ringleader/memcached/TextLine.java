@@ -39,6 +39,8 @@ final class TextLine {
         NOTHING,
         ADMINISTRATION,
         QUIT,
+        /** Answer that the line is too long, and close the connection. */
+        REFUSE_LINE,
         CLOSE
     }
 

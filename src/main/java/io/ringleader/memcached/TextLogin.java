@@ -42,6 +42,7 @@ final class TextLogin implements Protocol {
     /** Whether {@link #commands} reads all further commands. */
     private boolean accepted;
 
+    private boolean isLineRefused;
     private boolean closed;
     /** Whether the last line was a {@code set} with {@code noreply}. */
     private boolean noreply;
@@ -65,7 +66,7 @@ final class TextLogin implements Protocol {
             if (newline == end && in.remaining() <= LINE_BYTES_MAX) {
                 return in.hasRemaining() ? in.remaining() + 1 : 0;
             }
-            boolean hopeless = newline == end || newline - start < LINE_BYTES_MIN;
+            boolean hopeless = isLineRefused || newline == end || newline - start < LINE_BYTES_MIN;
             int tokenBytes = hopeless ? -1 : tokenBytes(array, start, newline);
             int lineBytes = newline + 1 - start;
             boolean login = tokenBytes >= 0 && tokenBytes <= ProtocolLimits.CREDENTIALS_MAX_BYTES;
@@ -83,7 +84,11 @@ final class TextLogin implements Protocol {
             if (!handler.beginLocal()) {
                 return 0;
             }
-            if (hopeless) {
+            if (newline == end && !isLineRefused) {
+                isLineRefused = true;
+                handler.reply(Replies.lineTooLong(LINE_BYTES_MAX));
+                continue;
+            } else if (hopeless) {
                 in.position(in.limit());
                 closed = true;
                 handler.close("A client that has not logged in sent what cannot be a login.");

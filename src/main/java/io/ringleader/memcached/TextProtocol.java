@@ -11,8 +11,8 @@ import java.util.Arrays;
  * <p>The caller keeps the bytes that are not consumed, and passes them again together with the next bytes, perhaps in
  * another array. The work per byte is limited even if the input comes in small pieces, and commands such as get and set
  * usually allocate nothing. The calls to the handler do not depend on how the input is split, with one exception, as in
- * memcached. If more than {@link ProtocolLimits#lineMaxBytes} of a line have come without its newline, the connection is
- * closed, unless the line is a get.
+ * memcached. If more than {@link ProtocolLimits#lineMaxBytes} of a line have come without its newline, the client gets
+ * an error and the connection is closed, unless the line is a get.
  */
 public final class TextProtocol implements Protocol {
     private enum State {
@@ -174,8 +174,8 @@ public final class TextProtocol implements Protocol {
     private void closeForLongLine() {
         line.closeReason = "A line is longer than " + limits.lineMaxBytes() + " bytes, and is no get.";
         line.dataBytes = 0;
-        lineBytes = 0;
-        action = Action.CLOSE;
+        lineBytes = 1; // each call to the handler consumes input, so the error takes one byte, and the closing the rest
+        action = Action.REFUSE_LINE;
         state = State.READY;
     }
 
@@ -223,6 +223,12 @@ public final class TextProtocol implements Protocol {
             case QUIT -> {
                 state = State.CLOSED;
                 handler.quit();
+            }
+            case REFUSE_LINE -> {
+                lineBytes = 0;
+                action = Action.CLOSE;
+                state = State.READY;
+                handler.reply(Replies.lineTooLong(limits.lineMaxBytes()));
             }
             case CLOSE -> {
                 state = State.CLOSED;

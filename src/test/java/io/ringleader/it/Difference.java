@@ -14,6 +14,7 @@ enum Difference {
     REFUSED_SET_CHANGES_NOTHING("refused-set-changes-nothing"),
     ITEM_LIMIT_IS_OF_THE_VALUE("item-limit-is-of-the-value"),
     LONG_KEY_IN_GET("long-key-in-get"),
+    LONG_LINE_GETS_AN_ERROR("long-line-gets-an-error"),
     GET_LINE_HAS_AN_END("get-line-has-an-end"),
     /** Memcached reads beyond the end of the value, where an earlier item may have left digits. */
     WHITE_SPACE_IS_NO_NUMBER("white-space-is-no-number"),
@@ -115,5 +116,15 @@ enum Difference {
                         && answers.get(last).equals(Answer.CLOSED)
                 ? answers.subList(0, last)
                 : answers;
+    }
+
+    /** For {@link #LONG_LINE_GETS_AN_ERROR}: the answers of Ringleader without this error, if it comes just before the end. */
+    static List<Answer> withoutErrorOfLongLine(List<Answer> answers) {
+        List<Answer> rest = new ArrayList<>(answers);
+        int error = rest.indexOf(Answer.CLOSED) - 1;
+        if (error >= 0 && rest.get(error).line().startsWith("CLIENT_ERROR a line may have up to ")) {
+            rest.remove(error);
+        }
+        return rest;
     }
 }

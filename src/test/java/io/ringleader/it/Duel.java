@@ -48,7 +48,7 @@ final class Duel {
                 ours.send(number, packet);
                 List<Answer> expected = Difference.withoutClosing(
                         packet, Difference.withoutStrayLines(receive("memcached", reference, number, packet)));
-                List<Answer> actual = receive("Ringleader", ours, number, packet);
+                List<Answer> actual = Difference.withoutErrorOfLongLine(receive("Ringleader", ours, number, packet));
                 Optional<String> wrong = comparison.compare(expected, actual);
                 if (wrong.isPresent()) {
                     return Optional.of("packet " + (number + 1) + ", " + wrong.get() + "\n  memcached:  " + expected

@@ -1,8 +1,12 @@
 package io.ringleader.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchException;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -20,5 +24,13 @@ class ReasonTest {
         assertThat(Reason.of(new UnresolvedAddressException())).isEqualTo("the host name is unknown");
         assertThat(Reason.of(new IOException())).isEqualTo("IOException");
         assertThat(Reason.of(new IOException("Broken pipe"))).isEqualTo("Broken pipe");
+    }
+
+    @Test
+    void anAddressOfIpv6AtASocketWithoutIpv6NamesTheCause() throws IOException {
+        try (ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.INET)) {
+            Exception failure = catchException(() -> channel.bind(new InetSocketAddress("::1", 0)));
+            assertThat(Reason.of(failure)).isEqualTo("this machine has no IPv6, so use an IPv4 address");
+        }
     }
 }

@@ -94,7 +94,7 @@ class TextLoginTest {
         assertThat(handler.calls).containsExactly("close");
         RecordingHandler another = new RecordingHandler();
         new TextLogin(CREDENTIALS, other).consume(ByteBuffer.wrap(new byte[2049]), another);
-        assertThat(another.calls).containsExactly("close");
+        assertThat(another.calls).containsExactly(TextProtocolTest.LONG_LINE, "close");
     }
 
     @Test

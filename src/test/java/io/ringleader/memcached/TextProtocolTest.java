@@ -18,6 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * says otherwise.
  */
 class TextProtocolTest {
+    static final String LONG_LINE =
+            "CLIENT_ERROR a line may have up to 2048 bytes; send a value after the line of its set";
     static final ProtocolLimits LIMITS = new ProtocolLimits(250, 1000, 2048, 1 << 16, 3);
 
     private static final String FORMAT = "CLIENT_ERROR bad command line format";
@@ -299,12 +301,12 @@ class TextProtocolTest {
     }
 
     @Test
-    void aLineOfMoreThan2048BytesWithoutANewlineCloses() {
+    void aLineOfMoreThan2048BytesWithoutANewlineGetsAnErrorAndCloses() {
         assertThat(callsOf(LIMITS, "x".repeat(2048), "\r\n")).containsExactly("ERROR");
-        assertThat(callsOf(LIMITS, "x".repeat(2049), "\r\n")).containsExactly("close");
-        assertThat(callsOf(LIMITS, "get\t" + "x".repeat(2048))).containsExactly("close");
-        assertThat(callsOf(LIMITS, "gat 0 " + "x".repeat(2048))).containsExactly("close");
-        assertThat(callsOf(LIMITS, "version\r\n" + "x".repeat(2049))).containsExactly("version", "close");
+        assertThat(callsOf(LIMITS, "x".repeat(2049), "\r\n")).containsExactly(LONG_LINE, "close");
+        assertThat(callsOf(LIMITS, "get\t" + "x".repeat(2048))).containsExactly(LONG_LINE, "close");
+        assertThat(callsOf(LIMITS, "gat 0 " + "x".repeat(2048))).containsExactly(LONG_LINE, "close");
+        assertThat(callsOf(LIMITS, "version\r\n" + "x".repeat(2049))).containsExactly("version", LONG_LINE, "close");
     }
 
     @Test
@@ -332,7 +334,7 @@ class TextProtocolTest {
         assertThat(callsOf(LIMITS, "get " + keys, keys, "\r\nversion\r\n")).containsExactly(tooLong, "version");
         assertThat(callsOf(LIMITS, "get " + keys + keys + "\r\n")).containsExactly(tooLong);
         assertThat(callsOf(LIMITS, " ".repeat(100) + "get " + keys, "\r\n")).containsExactly("ERROR");
-        assertThat(callsOf(LIMITS, " ".repeat(101) + "get " + keys, "\r\n")).containsExactly("close");
+        assertThat(callsOf(LIMITS, " ".repeat(101) + "get " + keys, "\r\n")).containsExactly(LONG_LINE, "close");
     }
 
     @Test

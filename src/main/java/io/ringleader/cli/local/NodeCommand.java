@@ -1,5 +1,7 @@
 package io.ringleader.cli.local;
 
+import static io.ringleader.cli.common.Shell.quoted;
+
 import io.ringleader.cli.serve.Launch;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -78,10 +80,6 @@ final class NodeCommand {
 
     static long sharedHeapMiB() {
         return Long.getLong(Launch.SHARED_HEAP, Runtime.getRuntime().maxMemory() >> 20);
-    }
-
-    private static String quoted(String word) {
-        return word.matches("[\\w/.+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
     /** @param heapMaxMiB the heap that the nodes share */

@@ -3,6 +3,7 @@ package io.ringleader.cli.serve;
 import io.ringleader.backup.old.FirstFormats;
 import io.ringleader.budget.ItemHeap;
 import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.common.Shell;
 import io.ringleader.cli.common.Subcommand;
 import io.ringleader.cli.common.Version;
 import io.ringleader.config.ClusterConfig;
@@ -263,7 +264,7 @@ public final class ServeCommand extends Subcommand {
         copies.setEmptyValue("Then run:");
         for (NodeConfig node : config.nodes()) {
             if (node.peer().host().equals(self.peer().host())) {
-                directories.add(node.data().toString());
+                directories.add(Shell.quoted(node.data().toString()));
             } else {
                 String copy = "data-of-node-" + node.id();
                 directories.add(copy);
