@@ -1,8 +1,10 @@
 package io.ringleader.cli;
 
+import io.ringleader.cli.common.Shell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,10 +14,30 @@ import picocli.CommandLine.Model.OptionSpec;
 final class ArgumentHints {
     private static final String CONFIG = "--config";
 
+    private static final Pattern SECRET_OPTION = Pattern.compile("(?i)^--?[\\w-]*(pass|secret)");
+
+    /** Finds {@code user:password@host} in a message. */
+    private static final Pattern LOGIN = Pattern.compile(":\\S+@");
+
     private ArgumentHints() {}
 
-    /** Called if the arguments are wrong. Returns an empty result if the mistake is not a common one. */
-    static Optional<String> of(CommandLine program, List<String> args) {
+    /**
+     * Called if the arguments are wrong. Returns an empty result if the mistake is not a common one.
+     *
+     * @param usual the message that the user gets in that case. It may quote arguments
+     */
+    static Optional<String> of(CommandLine program, List<String> args, String usual) {
+        Optional<String> meant = meant(program, args);
+        if (args.stream().anyMatch(SECRET_OPTION.asPredicate())
+                || LOGIN.matcher(meant.orElse(usual)).find()) {
+            return Optional.of(
+                    "No argument takes a secret or a password. Write peer_secret into the configuration file,"
+                            + " and user:password into the file that auth_file or --auth-file names.");
+        }
+        return meant;
+    }
+
+    private static Optional<String> meant(CommandLine program, List<String> args) {
         int at = IntStream.range(0, args.size())
                 .filter(i -> program.getSubcommands().containsKey(args.get(i)))
                 .findFirst()
@@ -43,11 +65,12 @@ final class ArgumentHints {
         } else if (!takesConfig && takesFile(command) && words.remove(CONFIG)) {
             mistakes.add(name + " takes the file without " + CONFIG + ".");
         }
+        words.replaceAll(Shell::quoted);
         for (OptionSpec option : command.requiredArgs().stream()
                 .filter(OptionSpec.class::isInstance)
                 .map(OptionSpec.class::cast)
                 .toList()) {
-            if (words.stream().noneMatch(word -> word.startsWith(option.longestName()))) {
+            if (words.stream().noneMatch(word -> word.contains(option.longestName()))) {
                 words.add(option.longestName() + " " + option.paramLabel());
             }
         }

@@ -24,7 +24,7 @@ final class Checks {
      */
     private static final long ELECTION_MILLIS_PER_MIB = 500;
 
-    /** The example in docs/operations.md. */
+    /** The example in the manuals up to release 1.2.0. */
     private static final String PUBLISHED_SECRET = "a long random string that all nodes share";
 
     private final ClusterConfig config;
@@ -39,11 +39,7 @@ final class Checks {
 
     void run() {
         checkSecretsAndLogins();
-        checkUnpublished(
-                Schema.PEER_SECRET,
-                "Use the output of \"openssl rand -hex 32\". For a running cluster, see \"Changing the secret\" in"
-                        + " docs/rare-procedures.md.");
-        checkUnpublished(Schema.PREVIOUS_SECRET, "Delete this line when all nodes run with the new peer_secret.");
+        checkSecretsAreUnknown();
         checkRaised(Schema.CLIENT_BUFFERS);
         checkRaised(Schema.UNCOMMITTED);
         new CacheChecks(config.settings(), problems).run();
@@ -200,14 +196,31 @@ final class Checks {
         }
     }
 
-    /** Only warns, so that a cluster with this secret still starts. */
-    private void checkUnpublished(Setting<String> secret, String remedy) {
-        if (config.settings().find(secret).filter(PUBLISHED_SECRET::equals).isPresent()) {
-            problems.warn(
-                    secret.key(),
-                    "The manual has published this secret, so anybody who can connect to a peer port can read and write all data.",
-                    remedy);
+    /** A previous secret only gets a warning, so that a cluster can replace it while it serves. */
+    private void checkSecretsAreUnknown() {
+        String danger = "It is a placeholder or the manual's example, so anybody who can connect to a peer port can"
+                + " read and write all data.";
+        if (isKnown(Schema.PEER_SECRET)) {
+            problems.error(
+                    Schema.PEER_SECRET.key(),
+                    danger,
+                    "Ringleader replaces no variables, so write the output of \"openssl rand -hex 32\" here. If a cluster"
+                            + " runs with this text, keep the text as previous_peer_secret: see \"Changing the secret\" in"
+                            + " docs/rare-procedures.md.");
         }
+        if (isKnown(Schema.PREVIOUS_SECRET)) {
+            problems.warn(
+                    Schema.PREVIOUS_SECRET.key(),
+                    danger,
+                    "Delete this line when all nodes run with the new peer_secret.");
+        }
+    }
+
+    private boolean isKnown(Setting<String> secret) {
+        return config.settings()
+                .find(secret)
+                .filter(text -> text.equals(PUBLISHED_SECRET) || Texts.isPlaceholder(text))
+                .isPresent();
     }
 
     /** Only warns, because the node can raise the limit by itself. */

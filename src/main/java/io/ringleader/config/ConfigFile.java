@@ -23,6 +23,9 @@ public final class ConfigFile {
     /** Finds what a shell would replace in a path: {@code ~}, {@code ~ann}, {@code $HOME} and <code>${HOME}</code>. */
     private static final Pattern SHELL = Pattern.compile("^~|\\$\\{?[A-Za-z_]");
 
+    /** Finds a setting whose value begins without a quotation mark. */
+    private static final Pattern UNQUOTED = Pattern.compile("[^=]+=\\s*[^\\s\"'\\[]");
+
     private final Path file;
     private final TomlParseResult toml;
     private final Problems problems;
@@ -93,10 +96,19 @@ public final class ConfigFile {
                 line.substring(0, Math.min(line.length(), error.position().column()))
                         .strip());
         if (oddity.isEmpty()) {
-            problems.error(number, "", error.getMessage() + ".", "");
+            String remedy = UNQUOTED.matcher(line).lookingAt() ? "Put a text in quotes." : "";
+            problems.error(number, "", withoutQuotation(error) + ".", remedy);
         } else {
             problems.error(number, "", oddity, "Type this character again on the keyboard.");
         }
+    }
+
+    /** Returns the message of the parser, with a column in place of the text that it quotes. That text may be a secret. */
+    private static String withoutQuotation(TomlParseError error) {
+        String column = " in column " + error.position().column();
+        return error.getMessage()
+                .replaceFirst("(?s)^Unexpected (?!end of ).*, expected ", "Unexpected text" + column + ", expected ")
+                .replaceFirst("(?s)^(Invalid [a-z ]*[a-z])(:| ').*", "$1" + column);
     }
 
     private ClusterConfig read() throws ConfigException {
@@ -151,7 +163,7 @@ public final class ConfigFile {
         String key = Schema.AUTH_FILE.key();
         try {
             return AuthFile.parse(
-                    TextFile.read(Path.of(authFile)),
+                    AuthFile.read(Path.of(authFile)),
                     toml.getString(key),
                     (problem, remedy) -> problems.warn(key, problem, remedy));
         } catch (ConfigException e) {
@@ -171,7 +183,7 @@ public final class ConfigFile {
     public static Map<String, String> loadUsers(Path authFile, Consumer<String> warnings) throws ConfigException {
         try {
             return AuthFile.parse(
-                    TextFile.read(authFile),
+                    AuthFile.read(authFile),
                     authFile.toString(),
                     (problem, remedy) -> warnings.accept(problem + " " + remedy));
         } catch (BadValueException e) {

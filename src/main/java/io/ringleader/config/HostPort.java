@@ -46,7 +46,7 @@ public record HostPort(String host, int port) {
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
             throw new BadValueException(
-                    "\"" + text + "\" is not an address.",
+                    "\"" + withoutLogin(text) + "\" is not an address.",
                     "Write host:port, such as \"127.0.0.1:11211\" or \"[::1]:11211\".");
         }
         String host = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
@@ -56,6 +56,11 @@ public record HostPort(String host, int port) {
             throw new BadValueException("Port " + digits + " is out of range.", "Use a port from 1 to 65535.");
         }
         return new HostPort(host, port);
+    }
+
+    /** Returns a wrong address for a message. It may be a URL that has a password before its host. */
+    public static String withoutLogin(String text) {
+        return text.replaceFirst("(?s).*@", "...@");
     }
 
     /** Returns the host in the text, even if the port after it is missing or wrong. */

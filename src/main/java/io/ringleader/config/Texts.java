@@ -9,6 +9,13 @@ import java.util.regex.Pattern;
 final class Texts {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     private static final Pattern FILE_MODE = Pattern.compile("0?[0-7]{3}");
+    /** The variables of shells and templates, and hints such as {@code <your secret>}. A random text hardly ever matches. */
+    private static final Pattern PLACEHOLDER = Pattern.compile(String.join(
+            "|",
+            "\\$+(\\{[A-Za-z_].*}|\\([A-Za-z_].*\\))",
+            "\\$([A-Z]+|[A-Z][A-Z0-9]*(_[A-Z0-9]+)+|[a-z]+(_[a-z0-9]+)+)",
+            "\\$?\\{\\{.*}}|<%.*%>|%[A-Z_]+%|`[a-z]+ .*`|<[A-Za-z _-]+>"));
+
     private static final int SECRET_MIN_LENGTH = 16;
     private static final int KEY_MAX_BYTES = 250;
 
@@ -71,6 +78,11 @@ final class Texts {
                     "Use at least " + SECRET_MIN_LENGTH + " random ones.");
         }
         return text;
+    }
+
+    /** Returns whether a tool or a person should have replaced this text by a secret. */
+    static boolean isPlaceholder(String text) {
+        return PLACEHOLDER.matcher(text.strip()).matches();
     }
 
     /** Checks a prefix of keys. */

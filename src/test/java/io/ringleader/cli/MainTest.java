@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MainTest extends CommandHarness {
     private static final String FIVE_NODES = """
@@ -143,6 +144,33 @@ class MainTest extends CommandHarness {
     void aCommonMistakeIsAnsweredWithTheCommandThatWasMeant(String typed, String meant) {
         assertThat(run(typed.split(" "))).isEqualTo(2);
         assertThat(err.toString()).endsWith(" Try:\n\n    ringleader " + meant + "\n");
+    }
+
+    @Test
+    void aSuggestedCommandQuotesItsPath() {
+        assertThat(run("status", "Ann's files/shop.toml")).isEqualTo(2);
+        assertThat(err.toString()).endsWith("ringleader status --config 'Ann'\\''s files/shop.toml'\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "serve --peer-secret hunter2",
+                "status --password=hunter2",
+                "status --node ann:hunter2@localhost:1",
+                "keys --node ann:hunter2@localhost:1",
+                "proxy --servers memcached://ann:hunter2@localhost:1",
+                "proxy --servers localhost:1 --auth-file ann:hunter2"
+            })
+    void noMessageRepeatsAPasswordOfTheCommandLine(String typed) {
+        assertThat(run(typed.split(" "))).isPositive();
+        assertThat(out.toString() + err).isNotEmpty().doesNotContain("hunter2");
+    }
+
+    @Test
+    void aKeyWithAMailAddressDoesNotHideAnotherMistake() {
+        assertThat(run("where", "mail:ann@example.org", "--jsno")).isEqualTo(2);
+        assertThat(err.toString()).contains("--jsno");
     }
 
     @Test

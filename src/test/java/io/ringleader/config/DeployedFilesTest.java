@@ -41,23 +41,19 @@ class DeployedFilesTest {
     }
 
     @Test
-    void theSecretOfTheManualGetsAWarning() throws Exception {
+    void theFileOfTheManualLacksOnlyItsSecret() throws Exception {
         String text = found(OPERATIONS, "```toml\n(.*?)```");
-        assertThat(ConfigFile.parse(text, OPERATIONS).warnings())
-                .singleElement()
-                .asString()
-                .contains("cluster.peer_secret: The manual has published this secret", "openssl rand");
-
-        String changing = text.replace("peer_secret =", "peer_secret = \"0123456789abcdef\"\nprevious_peer_secret =");
-        assertThat(ConfigFile.parse(changing, OPERATIONS).warnings())
-                .singleElement()
-                .asString()
-                .contains("cluster.previous_peer_secret: The manual has published this secret", "Delete this line");
+        assertThatThrownBy(() -> ConfigFile.parse(text, OPERATIONS))
+                .hasMessageContaining("cluster.peer_secret: It is a placeholder");
+        assertThat(ConfigFile.parse(text.replace("<a random secret>", "0123456789abcdef"), OPERATIONS)
+                        .warnings())
+                .isEmpty();
     }
 
     @Test
     void theProxiesNameTheNodesOfClustersThatAcceptThem() throws Exception {
-        requireServers(COMPOSE, found(COMPOSE, "content: \\|\n(.*)"));
+        requireServers(
+                COMPOSE, found(COMPOSE, "content: \\|\n(.*)").replaceAll("\\$\\{PEER_SECRET.*}", "0123456789abcdef"));
         requireServers(
                 SIDECAR, found(KUBERNETES, "cluster.toml: \\|\n(.*?)\n---").replace("# allow_", "allow_"));
     }

@@ -1,6 +1,7 @@
 package io.ringleader.cli.admin;
 
 import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.common.Shell;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
@@ -37,7 +38,7 @@ final class StatusOptions {
 
     /** Returns the file for commands that a report suggests. */
     String fileName() {
-        return file == null ? "FILE" : file.toString();
+        return file == null ? "FILE" : Shell.quoted(file.toString());
     }
 
     /** Uses this file if the user has given neither option. */
@@ -59,6 +60,7 @@ final class StatusOptions {
         }
         if (file == null) {
             List<NodeTarget> targets = addresses.stream()
+                    .map(HostPort::withoutLogin)
                     .map(address -> new NodeTarget(0, address, parse(address)))
                     .toList();
             return new StatusQuestion("", targets, Optional.empty(), Optional.empty(), 0, timeoutMillis);

@@ -119,7 +119,8 @@ public final class ImportCommand extends Subcommand {
         try {
             return Optional.of(new NodeTarget(0, from, HostPort.of(from).toDial()));
         } catch (IllegalArgumentException e) {
-            throw wrongArguments("There is no file " + from + ", and it is no address like 127.0.0.1:11211.");
+            throw wrongArguments(
+                    "There is no file " + HostPort.withoutLogin(from) + ", and it is no address like 127.0.0.1:11211.");
         }
     }
 }
