@@ -104,7 +104,7 @@ else
     cases=(install every-value ask-why drain pending-pod same refusals more-partitions slow-load interrupted-repartition five machine-dies
         three rollback rollback-down second-thoughts setting broken-rollout restart-in-stuck-rollout larger-disks new-user other-user
         change-while-down old-image lost-disk backup restore reinstall large-values two-in-one-zone cancel all-in-one-zone ipv6 ipv6-first
-        dependency former-release last-release former-dependency lost-in-repartition lost-majority plain-install plain-five plain-three
+        dependency last-release last-dependency lost-in-repartition lost-majority plain-install plain-five plain-three
         plain-rollout)
 fi
 
@@ -281,7 +281,8 @@ case_change_while_down() { # more memory and the next release
     kubectl uncordon "$machine"
     settle
     [[ $(of_pods spec..limits.memory) == '3Gi 3Gi 3Gi' ]]
-    within 30 grep 'All nodes run a release with version' "$LOGS/db.cache-0"
+    newest=$(sed -n 's/.*int NEWEST = \([0-9]*\);/\1/p' "$here/../../main/java/io/ringleader/net/peer/ClusterVersion.java")
+    within 30 grep "All nodes speak version $((newest + 1))" "$LOGS/db.cache-0"
 }
 case_old_image() {
     before=$(identity)

@@ -7,13 +7,12 @@ install -D src/lab/kubernetes/shop.py "$images/shop-1/bin/shop"
 cp -r target/package/ringleader-*/ "$images/ringleader-this"
 "$images/ringleader-this/runtime/bin/java" -Xshare:dump >/dev/null # with this archive of classes, Java starts faster
 cp -a "$images/ringleader-this" "$images/ringleader-next"
-for release in 0.10.0 "$LAST_RELEASE"; do # each has its own jar, launcher and chart
-    old=$images/ringleader-$release commit=$(awk -v release="$release" '$1 == release { print $2 }' src/test/resources/releases.txt)
-    cp -a "$images/ringleader-this" "$old"
-    cp "target/releases/$commit.jar" "$old/lib/ringleader.jar"
-    rm -r "$old/deploy"
-    git archive "$commit" bin deploy/helm | tar -x -C "$old"
-done
+old=$images/ringleader-$LAST_RELEASE # it has its own jar, launcher and chart
+commit=$(awk -v release="$LAST_RELEASE" '$1 == release { print $2 }' src/test/resources/releases.txt)
+cp -a "$images/ringleader-this" "$old"
+cp "target/releases/$commit.jar" "$old/lib/ringleader.jar"
+rm -r "$old/deploy"
+git archive "$commit" bin deploy/helm | tar -x -C "$old"
 
 next=$images/ringleader-next
 mkdir "$next/src"

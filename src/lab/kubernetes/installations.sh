@@ -104,11 +104,10 @@ upgrade_from() { # RELEASE NAMESPACE: begins with the chart, the nodes and a sid
     if grep -v ' ok ' "$LOGS/$2.shop"; then return 1; fi
     remove "$2"
 }
-case_former_release() { upgrade_from 0.10.0 old; }
 case_last_release() { upgrade_from "$LAST_RELEASE" last; }
-case_former_dependency() { # only the names matter, so the image does not exist
+case_last_dependency() { # only the names matter, so the image does not exist
     install=(upgrade --install shop ./shop -n umbrella --create-namespace --set 'fullnameOverride=app,ringleader.image.tag=none')
-    make_parent images/ringleader-0.10.0/deploy/helm
+    make_parent "images/ringleader-$LAST_RELEASE/deploy/helm"
     helm "${install[@]}"
     within 60 kubectl -n umbrella get pvc data-shop-0
     before=$(objects umbrella)

@@ -28,7 +28,7 @@ has_services() { # CHART VALUE NAMES...
         diff <(printf '%s\n' "${@:3}") -
 }
 has_services deploy/helm nodes=3 shop{,-client}
-has_services "$work/shop" ringleader.enabled=true,fullnameOverride=app app shop{,-client} # the names of release 0.10.0
+has_services "$work/shop" ringleader.enabled=true,fullnameOverride=app app shop{,-client}
 has_services "$work/shop" ringleader.enabled=false shop
 has_services "$work/shop" ringleader.nameOverride=locks shop shop-locks{,-client}
 has_services "$work/shop" ringleader.fullnameOverride=locks locks{,-client} shop

@@ -5,6 +5,7 @@ import io.ringleader.net.peer.LogEnd;
 import io.ringleader.net.peer.Peers;
 import io.ringleader.node.apply.StoreCache;
 import io.ringleader.node.apply.StoreHost;
+import io.ringleader.node.link.ProxyLinks;
 import io.ringleader.node.replica.ReplicaComparison;
 import io.ringleader.node.status.NodeParts;
 import io.ringleader.store.execute.StoreCounters;
@@ -20,8 +21,10 @@ public final class NodeProbe {
     private final Peers peers;
     private final Ledger ledger;
     private final ReplicaComparison comparison;
+    private final ProxyLinks proxies;
 
-    NodeProbe(NodeParts parts, Peers peers, Ledger ledger, ReplicaComparison comparison) {
+    NodeProbe(NodeParts parts, Peers peers, Ledger ledger, ReplicaComparison comparison, ProxyLinks proxies) {
+        this.proxies = proxies;
         this.parts = parts;
         this.peers = peers;
         this.ledger = ledger;
@@ -64,6 +67,11 @@ public final class NodeProbe {
     /** Returns the index of the last entry that the partition's store has applied. */
     public long appliedIndex(int partition) {
         return store().appliedIndex(partition);
+    }
+
+    /** See {@link ProxyLinks#version}. */
+    public int versionOfProxy(int proxy) {
+        return proxies.version(proxy);
     }
 
     /** Returns whether the other node answers. */

@@ -239,7 +239,7 @@ class RequestsTest {
         burst();
         burst(entries(3, 2, 1, Blobs.put(7, 10)));
 
-        assertThat(failure()).as("the answer of release 0.5.0").isEqualTo(UNKNOWN);
+        assertThat(failure()).isEqualTo(UNKNOWN);
     }
 
     @Test

@@ -183,7 +183,6 @@ class TransportTest implements Transport.Receiver {
         }
     }
 
-    /** A sender of release 0.5.0 never reads, so more answers would fill its connection. */
     @Test
     void aReceiverAnswersOnlyTheFirstFrameAndPings() throws IOException {
         start(2, LONG_SILENCE_MILLIS);

@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * A process with a replica of a register. Each command adds 1, and has a name, which the replica remembers. Except for
- * "submit", the process also runs with the jar of release 0.5.0. Arguments: id, directory, port for the test, port of
+ * A process with a replica of a register. Each command adds 1, and has a name, which the replica remembers. The
+ * process also runs with the jars of earlier releases. Arguments: id, directory, port for the test, port of
  * replica 1.
  */
 final class RegisterServer implements StateMachine {

@@ -64,7 +64,6 @@ class RouterZoneTest extends RouterHarness {
         assertThat(serve(sendGet(key))).isEqualTo(LEADER);
     }
 
-    /** A follower of release 0.8.0 refuses each read in this way. */
     @Test
     void afterARefusalTheReadGoesToTheLeaderWithoutABackoff() {
         side.respond(BatchResult.notLeader(sendGet(key).request().id(), LEADER));

@@ -130,7 +130,7 @@ class MultiKeyGetTest extends SessionHarness {
     }
 
     @Test
-    void answersOfTheLastReleaseAreAccepted() {
+    void keysThatNoTransactionHasChangedAreReadOnce() {
         hear();
         client.says("get " + one + " " + two + "\r\n");
         answer(side.next(), 0, 0, "a");

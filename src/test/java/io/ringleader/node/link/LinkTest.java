@@ -10,9 +10,12 @@ import io.ringleader.gateway.link.LinkMessage;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.net.peer.ClusterVersion;
+import io.ringleader.node.NodeProbe;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.ChannelIds;
+import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.Encodable;
 import io.ringleader.store.command.Op;
@@ -22,6 +25,7 @@ import io.ringleader.store.command.TransactionId;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +59,18 @@ class LinkTest {
 
     private long memory(String row) {
         return Long.parseLong(cluster.stats(1, "stats memory").get(row));
+    }
+
+    /** The link of this test greets the node as a proxy of release 1.2.0 does. */
+    @Test
+    void aNodeKnowsWhichVersionEachProxyHasAnnounced() {
+        new SimProxy(cluster, 1).awaitReady();
+        NodeProbe node = cluster.probe(1);
+        assertThat(node.versionOfProxy(link.ticket.id())).isEqualTo(ClusterVersion.OLDEST);
+        assertThat(IntStream.rangeClosed(ChannelIds.FIRST_PROXY, CommandBatch.MAX_NODE)
+                        .map(node::versionOfProxy)
+                        .filter(version -> version > 0))
+                .containsExactlyInAnyOrder(ClusterVersion.OLDEST, ClusterVersion.NEWEST);
     }
 
     @Test
