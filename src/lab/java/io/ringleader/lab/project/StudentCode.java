@@ -36,16 +36,8 @@ public final class StudentCode {
         for (Path old : files(Files.createDirectories(classes), ".class")) {
             Files.delete(old);
         }
-        List<SourceText> sources = new ArrayList<>();
-        for (Path folder : folders) {
-            for (Path file : files(folder, ".java")) {
-                // Unlike Files.readString, this accepts a file that an editor has saved in another encoding.
-                String text = new String(Files.readAllBytes(file), UTF_8);
-                sources.add(new SourceText(URLEncoder.encode(file.getFileName().toString(), UTF_8), text));
-            }
-        }
         try {
-            new MutantCompiler(judge().toString()).compile("Your code", sources, classes);
+            new MutantCompiler(judge().toString()).compile("Your code", sources(folders), classes);
         } catch (IllegalStateException e) {
             throw new Mistake(
                     e.getMessage().replaceAll("(?m)^/(?=\\S+\\.java:)", "").strip());
@@ -54,6 +46,19 @@ public final class StudentCode {
                 new URLClassLoader(LOADER, new URL[] {classes.toUri().toURL()}, StudentCode.class.getClassLoader());
         loader.setDefaultAssertionStatus(true);
         return loader;
+    }
+
+    /** Reads all Java files below some folders. */
+    public static List<SourceText> sources(List<Path> folders) throws IOException {
+        List<SourceText> sources = new ArrayList<>();
+        for (Path folder : folders) {
+            for (Path file : files(folder, ".java")) {
+                // Unlike Files.readString, this accepts a file that an editor has saved in another encoding.
+                String text = new String(Files.readAllBytes(file), UTF_8);
+                sources.add(new SourceText(URLEncoder.encode(file.getFileName().toString(), UTF_8), text));
+            }
+        }
+        return sources;
     }
 
     /** Returns the jar or the directory with the classes of the judge. */

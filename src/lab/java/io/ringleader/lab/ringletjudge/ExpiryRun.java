@@ -18,6 +18,7 @@ final class ExpiryRun {
     private static final List<String> KEYS = List.of("a", "b");
     private static final List<Verb> WRITES = List.of(Verb.SET, Verb.SET, Verb.ADD, Verb.CAS, Verb.INCR, Verb.DELETE);
     private static final long LIFETIME_MAX = 10;
+    private static final long LONG_LIFETIME_MAX = 30 * 24 * 60 * 60;
     private static final long GRACE_SECONDS = 2;
 
     /** @param kinds how many of the cases in {@link #step} a run uses */
@@ -79,9 +80,15 @@ final class ExpiryRun {
                             faults.title(),
                             story -> new ExpiryRun(parts, story),
                             random -> step(random, faults.kinds()),
-                            ExpiryRun::end)
+                            run -> run.end(LIFETIME_MAX))
                     .judge();
         }
+        new Trial<ExpiryRun>(
+                        "with lifetimes of up to 30 days, and snapshots",
+                        story -> new ExpiryRun(parts, story),
+                        ExpiryRun::longStep,
+                        run -> run.end(LONG_LIFETIME_MAX))
+                .judge();
     }
 
     private static Consumer<ExpiryRun> step(Random random, int kinds) {
@@ -100,6 +107,18 @@ final class ExpiryRun {
             case 17, 18 -> run -> run.lag(run.replicas.get(replica));
             case 19, 20 -> run -> run.rejoin(run.replicas.get(replica), coin);
             default -> ExpiryRun::restartAll;
+        };
+    }
+
+    /** Delays no proposal, because an alarm would then ring each second for days. */
+    private static Consumer<ExpiryRun> longStep(Random random) {
+        long seconds = oneOf(random, List.of(300L, 100_000L, LONG_LIFETIME_MAX));
+        Verb verb = oneOf(random, WRITES);
+        String key = oneOf(random, KEYS);
+        return switch (random.nextInt(4)) {
+            case 0 -> ExpiryRun::restartAll;
+            case 1 -> run -> run.pass(seconds);
+            default -> run -> run.write(verb, key, seconds, true);
         };
     }
 
@@ -124,17 +143,26 @@ final class ExpiryRun {
     }
 
     private void pass(long seconds) {
-        for (long i = 0; i < seconds; i++) {
-            nowSecond++;
+        long endSecond = nowSecond + seconds;
+        while (nowSecond < endSecond) {
+            long stride = Math.max(1, Math.min(endSecond - nowSecond, secondsWithoutAlarms()));
+            nowSecond += stride;
             if (holdsProposals || replicas.stream().anyMatch(replica -> replica.lags)) {
                 lastFaultSecond = nowSecond;
             }
-            replicas.forEach(replica -> replica.clock.pass(1_000, () -> {}));
+            replicas.forEach(replica -> replica.clock.pass(1_000 * stride, () -> {}));
             if (!holdsProposals) {
                 commitProposals();
             }
             checkItems();
         }
+    }
+
+    private long secondsWithoutAlarms() {
+        return replicas.stream()
+                .mapToLong(replica -> (replica.clock.idleMillis() - 1) / 1_000)
+                .min()
+                .orElseThrow();
     }
 
     private void hold() {
@@ -188,10 +216,10 @@ final class ExpiryRun {
     }
 
     /** Ends all faults, and waits until each item with a lifetime must be gone, and each alarm must be silent. */
-    private void end() {
+    private void end(long lifetimeMax) {
         release(false);
         replicas.forEach(replica -> rejoin(replica, true));
-        pass(LIFETIME_MAX + GRACE_SECONDS + 1);
+        pass(lifetimeMax + GRACE_SECONDS + 1);
         mustBeQuiet = true;
         pass(GRACE_SECONDS);
     }

@@ -1,5 +1,6 @@
 package io.ringleader.lab.ringletjudge;
 
+import io.ringleader.lab.mutants.SourceText;
 import io.ringleader.lab.project.Judge;
 import io.ringleader.lab.project.Mistake;
 import io.ringleader.lab.project.StudentCode;
@@ -29,6 +30,7 @@ public final class RingletJudge {
 
     private final Parts parts;
     private final Path work;
+    private final List<SourceText> texts;
 
     /**
      * Compiles the student's code.
@@ -38,6 +40,7 @@ public final class RingletJudge {
      */
     public RingletJudge(Path sources, Path given, Path work) throws IOException {
         this.work = work;
+        texts = StudentCode.sources(List.of(sources, given));
         ClassLoader loader = StudentCode.compile(List.of(sources, given), classes());
         try {
             parts = loader.loadClass("JudgedParts")
@@ -93,10 +96,19 @@ public final class RingletJudge {
     public void judge(int stage, Consumer<String> progress) throws IOException, InterruptedException {
         try {
             switch (stage) {
-                case 1 -> StoreRun.judge(parts);
-                case 2 -> SessionsRun.judge(parts);
+                case 1 -> {
+                    ClockSearch.judge(texts, "Store");
+                    StoreRun.judge(parts);
+                }
+                case 2 -> {
+                    ClockSearch.judge(texts, "Sessions");
+                    SessionsRun.judge(parts);
+                }
                 case 3 -> RouterRun.judge(parts);
-                case 4 -> ExpiryRun.judge(parts);
+                case 4 -> {
+                    ClockSearch.judge(texts, "Store");
+                    ExpiryRun.judge(parts);
+                }
                 default -> JoinRun.judge(parts, classes(), work.resolve("nodes"), progress);
             }
         } catch (Mistake e) {

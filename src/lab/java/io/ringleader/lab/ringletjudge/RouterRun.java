@@ -229,7 +229,9 @@ final class RouterRun {
         if (reply.equals(parts.expired())) {
             commandsByKey.get(call.key()).expiredSessions.add(call.session());
         }
-        answer.complete(reply);
+        // As in a real node, the reply is a new string. Otherwise a router could compare it with == to
+        // Sessions.EXPIRED.
+        answer.complete(new String(reply.toCharArray()));
     }
 
     private void requirePauses() {
@@ -272,7 +274,8 @@ final class RouterRun {
                 && failedSessions.getOrDefault(call.session(), Long.MAX_VALUE)
                         < commandsByKey.get(call.key()).startMillis) {
             throw new Damage(
-                    "The router knows that session %d has expired, but uses it again. So one more client gets an error.",
+                    "The router knows that session %d has expired, but uses it again. So one more client gets an error."
+                            + " Compare a reply to Sessions.EXPIRED with equals, not with == or !=.",
                     call.session());
         }
         boolean hasIdleSession = faults.kinds().isEmpty() && openCommands == 1 && writtenPartitions.contains(partition);

@@ -20,6 +20,11 @@ final class SimulatedClock implements Parts.Clock {
         return nowMillis;
     }
 
+    /** Returns how long it is until the next task, or {@link Long#MAX_VALUE} without a task. */
+    long idleMillis() {
+        return tasks.isEmpty() ? Long.MAX_VALUE : tasks.peek().dueMillis() - nowMillis;
+    }
+
     @Override
     public Future<?> after(Duration delay, Runnable work) {
         Task task = new Task(nowMillis + Math.max(0, delay.toMillis()), added++, work, new CompletableFuture<>());

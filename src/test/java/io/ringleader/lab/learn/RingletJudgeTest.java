@@ -31,6 +31,15 @@ class RingletJudgeTest {
     private static final String IDLE = "idleSessionsOf(command.partition()).poll()";
     private static final String COUNTED = "items.put(command.key(), new Item(old.flags(), version, old.birth(),";
     private static final String CANCEL_DELETED = "alarms.cancel(key); // of the deleted item";
+    private static final String SAVED_LIFETIME = "entry.getValue().lifetime()";
+    private static final String DEADLINE = "Long.MAX_VALUE / 2";
+    private static final String HELPERS = """
+            class Helpers {
+                static final java.util.function.LongSupplier CLOCK = System::currentTimeMillis;
+                static long now() { return CLOCK.getAsLong(); }
+                static long seconds(long seconds) { return java.time.Duration.ofSeconds(seconds).toSeconds(); }
+            }
+            """;
 
     @TempDir
     Path directory;
@@ -50,6 +59,14 @@ class RingletJudgeTest {
                         "version *= 7; Item old = items.get(command.key());"),
                 largeVersions(1),
                 largeVersions(4),
+                right(
+                        4,
+                        "a class of helpers has a clock that the store does not use",
+                        STORE,
+                        SAVED_LIFETIME,
+                        "(int) Helpers.seconds(" + SAVED_LIFETIME + ")",
+                        "final class Store {",
+                        HELPERS + "final class Store {"),
                 right(
                         2,
                         "session numbers of 19 digits",
@@ -158,8 +175,14 @@ class RingletJudgeTest {
                 wrong(1, "a static map", "no static field", "private final Map<", "private static final Map<"),
                 wrong(
                         1,
-                        "versions come from a clock",
+                        "versions are random",
                         "StateMachineCheck",
+                        "Item old = items.get(command.key());",
+                        "version = new java.util.Random().nextLong() >>> 1; Item old = items.get(command.key());"),
+                wrong(
+                        1,
+                        "versions come from a clock",
+                        "Store reads a clock: System.nanoTime at Store.java:",
                         "Item old = items.get(command.key());",
                         "version = System.nanoTime() & 0xffffffffffffL; Item old = items.get(command.key());"));
     }
@@ -191,6 +214,12 @@ class RingletJudgeTest {
                         "session.getValue().sequence()",
                         "0"),
                 wrong(2, "the busiest session is evicted", "is gone too early", "table.remove(id.session());", ""),
+                wrong(
+                        2,
+                        "a session ends by the clock",
+                        "Sessions reads a clock: new java.util.Date() at Sessions.java:",
+                        "if (last == null) {",
+                        "if (last == null || new java.util.Date().getTime() == 0) {"),
                 wrong(2, "no bound", "it must be evicted", "table.size() > capacity", "false"),
                 wrong(
                         2,
@@ -240,7 +269,13 @@ class RingletJudgeTest {
                         "an expired session is kept",
                         "has expired, but uses it again",
                         "!reply.equals(Sessions.EXPIRED)",
-                        "true"));
+                        "true"),
+                wrong(
+                        3,
+                        "a reply is compared with !=",
+                        "with equals, not with == or !=",
+                        "!reply.equals(Sessions.EXPIRED)",
+                        "reply != Sessions.EXPIRED"));
     }
 
     static Stream<RingletSolution> wrongExpiries() {
@@ -261,7 +296,39 @@ class RingletJudgeTest {
                 wrong(4, "load sets no alarms", "is still there after", "put(readText(in)", "items.put(readText(in)"),
                 wrong(4, "load keeps old alarms", "rings forever", "alarms.cancelAll();", ""),
                 wrong(4, "delete keeps the alarm", "rings forever", CANCEL_DELETED, ""),
-                wrong(4, "the snapshot lacks the birth", "The replicas disagree", "entry.getValue().birth()", "0"));
+                wrong(4, "the snapshot lacks the birth", "The replicas disagree", "entry.getValue().birth()", "0"),
+                wrong(4, "a lifetime is saved in 16 bits", "30 days", SAVED_LIFETIME, "(short) " + SAVED_LIFETIME),
+                wrong(
+                        4,
+                        "a lifetime is saved in 16 unsigned bits",
+                        "has expired after",
+                        SAVED_LIFETIME,
+                        "(char) " + SAVED_LIFETIME));
+    }
+
+    /** No run lasts until the deadline of these stores. */
+    static Stream<RingletSolution> storesWithAClock() {
+        return Stream.of(
+                wrong(
+                        4,
+                        "write ignores an item that is overdue by the wall clock",
+                        "Store reads a clock: System.currentTimeMillis at Store.java:",
+                        "Item old = items.get(command.key());",
+                        "Item old = System.currentTimeMillis() > " + DEADLINE + " ? null : items.get(command.key());"),
+                wrong(
+                        4,
+                        "read hides an item that is overdue by the wall clock",
+                        "Store reads a clock: java.time.Instant.now at Store.java:",
+                        "if (item == null) {",
+                        "if (item == null || java.time.Instant.now().toEpochMilli() > " + DEADLINE + ") {"),
+                wrong(
+                        4,
+                        "save omits items that are overdue by the clock of a helper",
+                        "Store reads a clock: System::currentTimeMillis at Store.java:",
+                        "out.writeInt(items.size());",
+                        "if (Helpers.now() > " + DEADLINE + ") items.clear(); out.writeInt(items.size());",
+                        "final class Store {",
+                        HELPERS + "final class Store {"));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -273,7 +340,7 @@ class RingletJudgeTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource({"wrongStores", "wrongSessions", "wrongRouters", "wrongExpiries"})
+    @MethodSource({"wrongStores", "wrongSessions", "wrongRouters", "wrongExpiries", "storesWithAClock"})
     void aWrongSolutionFailsWithItsDamageAndFewSteps(RingletSolution solution) throws IOException {
         String report = report(solution.compile(directory), solution.stage());
 
