@@ -37,7 +37,8 @@ enum CheckRule {
     RESTART(
             "two replicas disagree after one has restarted from its snapshot",
             "load must restore all that decides a later result.",
-            "Save and load each field, and flush your own streams at the end of save.\n"
+            "Save and load each field, and close your own streams at the end of save.\n"
+                    + "A flush does not finish a gzip stream.\n"
                     + "Let no result depend on the order of a HashMap or HashSet."),
     INSTALL(
             "two replicas disagree after one has loaded the leader's snapshot",

@@ -27,7 +27,10 @@ public interface StateMachine {
     /** Answers a question, and changes nothing. An exception fails only this read. */
     byte[] query(byte[] question);
 
-    /** Writes the whole state, for a snapshot. If you wrap {@code out} in a stream with a buffer, flush or close it. */
+    /**
+     * Writes the whole state, for a snapshot. If you wrap {@code out} in another stream, close that stream. A flush does
+     * not finish a gzip stream.
+     */
     void save(OutputStream out) throws IOException;
 
     /**

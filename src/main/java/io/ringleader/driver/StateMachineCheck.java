@@ -9,8 +9,8 @@ import java.util.function.Supplier;
  *
  * <pre>{@code
  * StateMachineCheck.run(Tickets::new, (random, group) -> {
- *     for (int i = 0; i < 20; i++) {
- *         group.submit(("guest" + random.nextInt(5)).getBytes(UTF_8));
+ *     for (int i = 0; i < 50; i++) {
+ *         group.submit(("guest" + random.nextInt(20)).getBytes(UTF_8));
  *         group.read(new byte[0]);
  *     }
  * });
@@ -43,8 +43,9 @@ public final class StateMachineCheck {
     @FunctionalInterface
     public interface Script {
         /**
-         * Makes some dozens of calls. Use few keys, so that the commands meet, and read often. A call may depend on
-         * earlier results, and the script may assert what it expects of them.
+         * Makes some dozens of calls, and reads often. Use about 20 keys: with many more keys, the commands rarely meet,
+         * and with fewer keys, a {@code HashMap} never grows, which hides mistakes that depend on its order. A call may
+         * depend on earlier results, and the script may assert what it expects of them.
          *
          * @param random draw all choices from it, so that each run of the check is the same
          * @param group begins with a new machine, so declare counters such as client numbers inside the script

@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +76,41 @@ class PlantedMistakesTest {
         assertThat(failure(() -> new Jobs(Mistake.OMITS_FLUSH), Jobs::script))
                 .hasMessageEndingWith("B saves a snapshot, and restarts from it\n      B throws java.io.EOFException")
                 .hasCauseInstanceOf(EOFException.class);
+    }
+
+    @Test
+    void aGzipStreamThatIsOnlyFlushedIsExplained() {
+        class Compressed extends Register {
+            @Override
+            public void save(OutputStream stream) throws IOException {
+                OutputStream out = new GZIPOutputStream(stream);
+                super.save(out);
+                out.flush();
+            }
+
+            @Override
+            public void load(InputStream stream) throws IOException {
+                super.load(new GZIPInputStream(stream));
+            }
+        }
+
+        assertThat(failure(Compressed::new, Register::script))
+                .hasMessageContaining("A flush does not finish a gzip stream");
+    }
+
+    /** The README of the library advises about 20 keys. */
+    @ParameterizedTest
+    @CsvSource({"5, false", "20, true"})
+    void theOrderOfAHashMapShowsOnlyWithEnoughKeys(int keys, boolean isFound) {
+        StateMachineCheck.Script script = (random, group) -> {
+            for (int number = 1; number <= 60; number++) {
+                String verb = random.nextInt(3) == 0 ? "take" : "add";
+                group.submit(("c0 " + number + " " + verb + " job" + random.nextInt(keys)).getBytes(UTF_8));
+            }
+        };
+
+        assertThat(failure(() -> new Jobs(Mistake.HASHMAP_ORDER), script) != null)
+                .isEqualTo(isFound);
     }
 
     @Test
