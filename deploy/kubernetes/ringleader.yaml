@@ -1,6 +1,6 @@
 # A cluster of three nodes: kubectl apply -f ringleader.yaml
-# Before that: push the image, and put a long random peer_secret into the configuration.
-# Prefer the chart in deploy/helm. docs/kubernetes-reference.md names three faults of this manifest, and has the steps for each change.
+# Before that: push the image, and put a name and a long random peer_secret into the configuration.
+# Prefer the chart in deploy/helm. docs/kubernetes-reference.md names two faults of this manifest, and has the steps for each change.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -9,7 +9,7 @@ metadata:
 stringData:
   cluster.toml: |
     [cluster]
-    name = "ringleader"
+    name = "NAME ME" # such as "shop-staging". No other cluster may have this name, and it never changes
     partitions = 16
     replicas = 3
     peer_secret = "CHANGE ME" # at least 16 random characters; no node starts with this

@@ -1,5 +1,6 @@
 # An application with a proxy in each pod. The application finds its memcached at 127.0.0.1:11211.
 # This needs Kubernetes 1.29 or newer, and the cluster of ringleader.yaml with "allow_proxies = true", in the same namespace.
+# Write that cluster's name after "--cluster".
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -22,7 +23,7 @@ spec:
         - name: proxy
           image: ringleader:1.3.0
           restartPolicy: Always # a sidecar: it starts before the application, and stops after it
-          args: ["proxy", "--cluster", "ringleader", "--servers", "ringleader-0.ringleader,ringleader-1.ringleader,ringleader-2.ringleader", "--http", "[::]:15211"]
+          args: ["proxy", "--cluster", "NAME ME", "--servers", "ringleader-0.ringleader,ringleader-1.ringleader,ringleader-2.ringleader", "--http", "[::]:15211"]
           ports:
             - { name: proxy-http, containerPort: 15211 }
           # The application starts when the proxy serves. With /livez, it would also start while the cluster is down.

@@ -13,7 +13,7 @@ write_manifest() { # NODES VERSION
         done
         sed -n '/^---/,$p' $original
     } | sed "s/CHANGE ME/a secret for this test/; s/# allow_proxies/allow_proxies/; s/replicas: 3/replicas: $1/
-        s/image: .*/image: ringleader:this/" >ringleader.yaml
+        s/NAME ME/plain/; s/image: .*/image: ringleader:this/" >ringleader.yaml
 }
 plain_ring_has() { [[ $(in_pod plain.ringleader-0 ringleader ring "$file" | grep -c '^id = ') == "$1" ]]; }
 
@@ -22,7 +22,7 @@ case_plain_install() {
     kubectl create namespace plain
     write_manifest 3 1
     kubectl apply -f ringleader.yaml
-    sed 's/image: ringleader.*/image: ringleader:this/; s/replicas: 2/replicas: 1/' deploy/kubernetes/sidecar.yaml |
+    sed 's/NAME ME/plain/; s/image: ringleader.*/image: ringleader:this/; s/replicas: 2/replicas: 1/' deploy/kubernetes/sidecar.yaml |
         kubectl apply -f -
     within 200 grep -qs ' ok ' "$LOGS/plain.shop"
 }

@@ -25,18 +25,23 @@ class DeployedFilesTest {
                 .group(1);
     }
 
+    private static String filledIn(String text) {
+        return text.replace("NAME ME", "shop").replace("CHANGE ME", "0123456789abcdef");
+    }
+
     @Test
-    void inKubernetesOnlyTheSecretHasToBeWritten() throws Exception {
+    void inKubernetesOnlyTheNameAndTheSecretHaveToBeWritten() throws Exception {
         String text = found(KUBERNETES, "cluster.toml: \\|\n(.*?)\n---").stripIndent();
         assertThatThrownBy(() -> ConfigFile.parse(text, KUBERNETES))
                 .isInstanceOfSatisfying(
                         ConfigException.class,
                         refused -> assertThat(refused.problems())
-                                .singleElement()
-                                .asString()
-                                .contains("cluster.peer_secret"));
+                                .map(Object::toString)
+                                .satisfiesExactly(
+                                        name -> assertThat(name).contains("cluster.name"),
+                                        secret -> assertThat(secret).contains("cluster.peer_secret")));
 
-        ClusterConfig config = ConfigFile.parse(text.replace("CHANGE ME", "0123456789abcdef"), KUBERNETES);
+        ClusterConfig config = ConfigFile.parse(filledIn(text), KUBERNETES);
         assertThat(config.nodes()).hasSize(Integer.parseInt(found(KUBERNETES, "\n  replicas: (\\d+)")));
     }
 
@@ -59,9 +64,9 @@ class DeployedFilesTest {
     }
 
     private static void requireServers(Path file, String cluster) throws Exception {
-        ClusterConfig config = ConfigFile.parse(cluster.replace("CHANGE ME", "0123456789abcdef"), file);
+        ClusterConfig config = ConfigFile.parse(filledIn(cluster), file);
         assertThat(config.get(Schema.ALLOW_PROXIES)).isTrue();
-        assertThat(found(file, "\"--cluster\", \"(.*?)\"")).isEqualTo(config.name());
+        assertThat(filledIn(found(file, "\"--cluster\", \"(.*?)\""))).isEqualTo(config.name());
         assertThat(found(file, "\"--servers\", \"(.*?)\"").split(",", -1))
                 .extracting(host -> new HostPort(host, 11211))
                 .isEqualTo(config.nodes().stream().map(NodeConfig::client).toList());

@@ -115,7 +115,7 @@ public final class Pods implements AutoCloseable {
 
     /** @throws UnavailableException if this machine or user cannot do it */
     public Pods() throws IOException {
-        manifest = Files.readString(MANIFEST).replace("CHANGE ME", "0123456789abcdef");
+        manifest = Files.readString(MANIFEST).replace("NAME ME", "pods").replace("CHANGE ME", "0123456789abcdef");
         directory = Files.createTempDirectory(
                 Files.createDirectories(Path.of("target", "namespaces").toAbsolutePath()), "pods");
     }
