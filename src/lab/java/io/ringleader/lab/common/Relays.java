@@ -10,15 +10,20 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Passes TCP connections on, and delays all bytes in both directions. This works for any program, and needs neither root nor
- * the kernel's netem. Any thread may use this class.
+ * Passes TCP connections on, delays all bytes in both directions, and may limit the bandwidth. This works for any program, and
+ * needs neither root nor the kernel's netem. Any thread may use this class.
  */
 public final class Relays implements AutoCloseable {
     private static final int READ_BYTES = 64 << 10;
+    /** Small pieces let the connections take turns on a limited link. */
+    private static final int LIMITED_READ_BYTES = 4 << 10;
+
     private static final int PIECES_MAX = 1_024;
+    private static final long LATE_NANOS = 20_000_000;
 
     /** @param bytes empty at the end of the connection */
     private record Piece(long dueNanos, byte[] bytes) {}
@@ -28,7 +33,41 @@ public final class Relays implements AutoCloseable {
     }
 
     private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();
+    private final Direction toServers = new Direction();
+    private final Direction toCallers = new Direction();
     private volatile long delayNanos;
+    private volatile long bitsPerSecond;
+
+    /** One direction of the link that all connections share. */
+    private final class Direction {
+        private long busyUntilNanos = System.nanoTime();
+        private long bytes;
+
+        /** Returns when the link has sent the earlier bytes and these bytes. */
+        synchronized long transmit(int length) {
+            long rate = bitsPerSecond;
+            long nowNanos = System.nanoTime();
+            bytes += length;
+            // The link makes up for a thread that has woken up late.
+            busyUntilNanos += Math.max(0, nowNanos - LATE_NANOS - busyUntilNanos);
+            busyUntilNanos += rate == 0 ? 0 : TimeUnit.SECONDS.toNanos(Byte.SIZE) * length / rate;
+            return busyUntilNanos;
+        }
+
+        synchronized long bytes() {
+            return bytes;
+        }
+    }
+
+    /** Limits the bandwidth of all connections together, in each direction. At first, and with 0, there is no limit. */
+    public void limitTo(long rate) {
+        bitsPerSecond = rate;
+    }
+
+    /** Returns how many bytes the callers have sent. */
+    public long bytesToServers() {
+        return toServers.bytes();
+    }
 
     /** Sets the delay each way, also for open connections. At first, there is no delay. */
     public void delayBy(long nanos) {
@@ -56,20 +95,21 @@ public final class Relays implements AutoCloseable {
     private void connect(Socket near, InetSocketAddress to) throws IOException {
         try {
             Socket far = new Socket(to.getAddress(), to.getPort());
-            pass(near, far);
-            pass(far, near);
+            pass(near, far, toServers);
+            pass(far, near, toCallers);
         } catch (IOException e) {
             near.close(); // the node does not run
         }
     }
 
-    private void pass(Socket source, Socket target) throws IOException {
+    private void pass(Socket source, Socket target, Direction link) throws IOException {
         target.setTcpNoDelay(true);
         BlockingQueue<Piece> pieces = new LinkedBlockingQueue<>(PIECES_MAX);
         inBackground(() -> {
             byte[] buffer = new byte[READ_BYTES];
             try {
-                for (int length; (length = source.getInputStream().read(buffer)) > 0; ) {
+                for (int length; (length = source.getInputStream().read(buffer, 0, readBytes())) > 0; ) {
+                    waitUntil(link.transmit(length));
                     pieces.put(new Piece(System.nanoTime() + delayNanos, Arrays.copyOf(buffer, length)));
                 }
             } finally {
@@ -80,13 +120,21 @@ public final class Relays implements AutoCloseable {
             try (source;
                     target) {
                 for (Piece piece = pieces.take(); piece.bytes().length > 0; piece = pieces.take()) {
-                    while (piece.dueNanos() - System.nanoTime() > 0) {
-                        LockSupport.parkNanos(piece.dueNanos() - System.nanoTime());
-                    }
+                    waitUntil(piece.dueNanos());
                     target.getOutputStream().write(piece.bytes());
                 }
             }
         });
+    }
+
+    private int readBytes() {
+        return bitsPerSecond == 0 ? READ_BYTES : LIMITED_READ_BYTES;
+    }
+
+    private static void waitUntil(long dueNanos) {
+        while (dueNanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(dueNanos - System.nanoTime());
+        }
     }
 
     private static void inBackground(Work work) {

@@ -62,6 +62,7 @@ public enum Sight {
     POPULAR_PAGES_STAYED("ordinary day: popular pages stayed in a full cache"),
     MINORITY_MASKED("ordinary day: a fault hit a minority"),
     QUORUM_LOST("ordinary day: a fault hit the quorum of a partition"),
+    SLOW_REFILL("ordinary day: a new disk was filled through slow links"),
     OVERLOAD_ENDED("overload: the errors ended with the load"),
     SLOW_CLUSTER_SERVED("slow cluster: it kept its leaders, and served"),
     ANOTHER_RING("another ring in force, and all replicas where it wants them"),

@@ -8,6 +8,7 @@ import io.ringleader.lab.sim.check.FlippedBit;
 import io.ringleader.lab.sim.check.HeapWatch;
 import io.ringleader.lab.sim.check.Progress;
 import io.ringleader.lab.sim.check.SafetyChecks;
+import io.ringleader.lab.sim.check.SlowRefill;
 import io.ringleader.lab.sim.check.SpecChecks;
 import io.ringleader.lab.sim.check.Stamps;
 import io.ringleader.lab.sim.check.ZoneWatch;
@@ -57,7 +58,7 @@ import java.util.stream.Stream;
  *       replaced. Proxies follow {@link ProxyScripts}.
  *   <li>Durability: all nodes lose their power at once. Every acknowledged write must be there at every node.
  *   <li>Disaster, in some runs: more is lost than Raft survives, and {@code recover} must help, see {@link Disaster}.
- *       In other runs, operators make {@link Mistakes}.
+ *       In other runs, operators make {@link Mistakes}, or a node gets a new disk behind slow links ({@link SlowRefill}).
  * </ol>
  *
  * <p>Until the disaster, the run checks every step of every replica, every answer ({@link Answers}), the zones
@@ -526,6 +527,12 @@ public final class Simulation {
             new Disaster(cluster, scene.reseed("disaster"), coverage).run(plan.mix.plansFlushes());
         } else if (plan.hasMistakes) {
             new Mistakes(scene, new Random(random.nextLong()), coverage).run();
+        } else if (plan.mode == Mode.ORDINARY_DAY && !plan.isShort) {
+            scene.disturb("new disks");
+            zones.stop();
+            if (new SlowRefill(cluster, random).run()) {
+                coverage.saw(Sight.SLOW_REFILL);
+            }
         }
     }
 

@@ -138,7 +138,7 @@ final class VirtualConnection implements Connection, Keeper {
             lostPacket |= world.loses(process, other.process, outputBytes);
             byte[] piece = nextPiece();
             inTransitBytes += piece.length;
-            arrive(() -> other.receive(piece));
+            arrive(piece.length, () -> other.receive(piece));
         }
         if (outputBytes > 0) {
             return;
@@ -172,9 +172,9 @@ final class VirtualConnection implements Connection, Keeper {
      * Sends a packet now, and runs the task when the packet arrives at the other end. Packets arrive in the order in
      * which they were sent.
      */
-    private void arrive(Runnable what) {
+    private void arrive(int bytes, Runnable what) {
         long now = world.monotonicNanos();
-        long arrival = now + world.latencyNanos() + world.delayNanos(process, other.process);
+        long arrival = now + world.latencyNanos() + world.transmit(process, other.process, bytes);
         lastArrivalNanos = lastArrivalNanos == 0 || arrival - lastArrivalNanos > 0 ? arrival : lastArrivalNanos;
         world.at(lastArrivalNanos - now, null, () -> {
             if (lostPacket || !stuck.isEmpty() || world.holdsBack(process, other.process)) {
@@ -337,7 +337,7 @@ final class VirtualConnection implements Connection, Keeper {
     private void sendEnd() {
         if (!endSent) {
             endSent = true;
-            arrive(other::receiveEnd);
+            arrive(0, other::receiveEnd);
         }
         if (closing && inputEnded) {
             close("this side had said all");
@@ -357,7 +357,7 @@ final class VirtualConnection implements Connection, Keeper {
             return;
         }
         vanish();
-        arrive(() -> other.closeFromAfar("closed by the other end"));
+        arrive(0, () -> other.closeFromAfar("closed by the other end"));
         loop.execute(() -> handler.onClosed(reason));
     }
 
@@ -373,7 +373,7 @@ final class VirtualConnection implements Connection, Keeper {
     /** Ends the connection because the process of this end was killed. */
     void kill() {
         vanish();
-        arrive(() -> other.closeFromAfar("connection reset"));
+        arrive(0, () -> other.closeFromAfar("connection reset"));
     }
 
     /** Ends both sides. All bytes in flight are lost. */

@@ -3,6 +3,7 @@ package io.ringleader.lab.sim;
 import io.ringleader.lab.trace.TraceEvent.LinkState;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** The state of every link of a {@link VirtualWorld}, separately for each direction. */
 final class VirtualLinks {
@@ -18,9 +19,27 @@ final class VirtualLinks {
         /** Each packet takes this much longer than the latency of the world. */
         long delayNanos;
 
+        /** The bandwidth that all connections share; 0 for no limit. */
+        long bitsPerSecond;
+        /** When the link has sent all packets that it has accepted, as a time of {@link VirtualWorld#elapsedNanos}. */
+        long busyUntilNanos;
+        /** All bytes that the link has accepted. */
+        long bytes;
+
         int packetMaxBytes = Integer.MAX_VALUE;
         /** Whether a firewall resets and refuses all connections, although both processes run. */
         boolean rejects;
+
+        /** Accepts a packet. Returns how long the link needs for the earlier packets and for this packet. */
+        long transmit(int packetBytes, long nowNanos) {
+            bytes += packetBytes;
+            if (bitsPerSecond == 0) {
+                return 0;
+            }
+            long ownNanos = TimeUnit.SECONDS.toNanos(Byte.SIZE) * packetBytes / bitsPerSecond;
+            busyUntilNanos = Math.max(busyUntilNanos, nowNanos) + ownNanos;
+            return busyUntilNanos - nowNanos;
+        }
     }
 
     private final Map<String, Map<String, Link>> links = new LinkedHashMap<>();

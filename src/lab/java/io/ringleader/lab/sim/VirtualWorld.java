@@ -269,8 +269,25 @@ public final class VirtualWorld implements Clock, World {
         links.of(from, to).delayNanos = millis * MILLI;
     }
 
-    long delayNanos(VirtualProcess from, VirtualProcess to) {
+    private long delayNanos(VirtualProcess from, VirtualProcess to) {
         return links.of(from.host(), to.host()).delayNanos;
+    }
+
+    /** Limits the bandwidth between two hosts, in each direction. A rate of 0 ends the limit. */
+    public void limitLink(String one, String other, long bitsPerSecond) {
+        links.of(one, other).bitsPerSecond = bitsPerSecond;
+        links.of(other, one).bitsPerSecond = bitsPerSecond;
+    }
+
+    /** Returns how many bytes the first host has sent to the second host. */
+    public long bytesSent(String from, String to) {
+        return links.of(from, to).bytes;
+    }
+
+    /** Passes a packet to the link. Returns how much longer the packet takes than the latency of the world. */
+    long transmit(VirtualProcess from, VirtualProcess to, int bytes) {
+        VirtualLinks.Link link = links.of(from.host(), to.host());
+        return link.transmit(bytes, elapsedNanos) + link.delayNanos;
     }
 
     /** Cuts the link from the first host to the second. The other direction still works. */

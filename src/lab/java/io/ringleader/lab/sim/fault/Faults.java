@@ -139,6 +139,11 @@ public final class Faults {
         planned.add(new Planned(MachineCopies.REVERTED, millis / 6));
     }
 
+    /** Adds links of little bandwidth. They come often, because they matter only while much data is in flight. */
+    public void addNarrowLinks(long millis) {
+        planned.add(new Planned(LinkFaults.NARROW, millis / 4));
+    }
+
     /** Adds a few kinds of faults of proxies. Each kind happens a few times within this time. */
     public void addFaultsOfProxies(Random random, long millis, boolean lacksIds) {
         if (lacksIds) {
@@ -151,7 +156,8 @@ public final class Faults {
 
     /** Returns the names under which {@link Coverage} counts the kinds of faults. */
     public static List<String> expectedCoverage() {
-        return Stream.concat(ALL.stream(), ProxyFaults.ALL.stream())
+        return Stream.of(ALL, ProxyFaults.ALL, List.of(LinkFaults.NARROW))
+                .flatMap(List::stream)
                 .map(fault -> PREFIX + fault.name())
                 .toList();
     }

@@ -20,6 +20,9 @@ final class LinkFaults {
     static final Fault ONE_WAY_CUT = Fault.of("cut in one direction", LinkFaults::cutOneWay, MASKED);
     static final Fault RESET = between("connection reset", (hit, other) -> reset(hit, SimCluster.host(other)));
 
+    /** Not in {@link #ALL}, see {@link Faults#addNarrowLinks}. */
+    static final Fault NARROW = between("link of little bandwidth", LinkFaults::narrow);
+
     static final List<Fault> ALL = List.of(
             CUT,
             ONE_WAY_CUT,
@@ -79,6 +82,15 @@ final class LinkFaults {
         String to = SimCluster.host(other);
         world.clogLink(from, to, Math.min(hit.millis(), CLOGGED_MAX_MILLIS));
         hit.lasts("clogged", hit.node(), other, () -> world.clogLink(from, to, 0));
+    }
+
+    /** Messages queue up behind each other. The narrowest link is too slow even for the heartbeats of many partitions. */
+    private static void narrow(Hit hit, int other) {
+        VirtualWorld world = hit.cluster().world();
+        int low = Math.min(hit.node(), other);
+        int high = Math.max(hit.node(), other);
+        world.limitLink(SimCluster.host(low), SimCluster.host(high), pick(hit.random(), 100_000, 500_000, 2_000_000));
+        hit.lasts("narrow", low, high, () -> world.limitLink(SimCluster.host(low), SimCluster.host(high), 0));
     }
 
     /** Bytes in flight are lost, so a message may arrive only in part. */

@@ -1,0 +1,97 @@
+package io.ringleader.lab.sim.check;
+
+import io.ringleader.lab.sim.FailureKind;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.raft.Raft;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * Gives one node of a cluster at rest a new disk twice: first behind fast links, and then behind links of little bandwidth.
+ * The second refill must not need much more traffic than the first refill. The cluster must have the sizes of real nodes,
+ * because a small chunk is fast on any link.
+ */
+public final class SlowRefill {
+    private static final int ITEMS = 20;
+    private static final int VALUE_BYTES = 100_000;
+    private static final long REST_MILLIS = 5_000;
+    /** For all that does not depend on the bandwidth. */
+    private static final long BASE_MILLIS = 60_000;
+
+    private final SimCluster cluster;
+    private final int partition;
+    private final int node;
+    private final long bitsPerSecond;
+
+    public SlowRefill(SimCluster cluster, Random random) {
+        this.cluster = cluster;
+        partition = random.nextInt(cluster.config().partitions());
+        List<Integer> replicas = cluster.ring().ring().replicas(partition);
+        node = replicas.get(random.nextInt(replicas.size()));
+        bitsPerSecond = 1_000_000L << random.nextInt(3);
+    }
+
+    /** Returns false if the partition has too few replicas to survive the loss of a disk, or no room for large items. */
+    public boolean run() {
+        if (cluster.ring().ring().replicas(partition).size() < 3 || !writeLargeItems()) {
+            return false;
+        }
+        long fastBytes = refill(BASE_MILLIS);
+        limitLinks(bitsPerSecond);
+        long slowBytes = refill(BASE_MILLIS + 2 * fastBytes * Byte.SIZE * 1_000 / bitsPerSecond);
+        limitLinks(0);
+        if (slowBytes > fastBytes * 3 / 2) {
+            throw cluster.failure(
+                    FailureKind.LIVENESS,
+                    "A slow link carries copies: node " + node + " has received " + slowBytes + " bytes instead of "
+                            + fastBytes);
+        }
+        cluster.awaitEqualReplicas();
+        return true;
+    }
+
+    /** Writes each item twice, so that a snapshot is shorter than the log. */
+    private boolean writeLargeItems() {
+        TextClient client = cluster.client(node);
+        boolean areStored = true;
+        for (int i = 0; i < 2 * ITEMS && areStored; i++) {
+            String key = cluster.keyOf(partition, i % ITEMS);
+            areStored =
+                    client.ask(TextClient.set(key, 0, "v".repeat(VALUE_BYTES))).equals("STORED");
+        }
+        client.close();
+        return areStored;
+    }
+
+    /** Returns how many bytes the other nodes have sent until the node votes again. */
+    private long refill(long maxMillis) {
+        cluster.awaitPlacement();
+        cluster.runMillis(REST_MILLIS);
+        int replicas = cluster.rafts(node).size();
+        long beforeBytes = receivedBytes();
+        cluster.crash(node);
+        cluster.wipe(node);
+        cluster.start(node);
+        cluster.runUntil(
+                () -> cluster.rafts(node).values().stream()
+                                .filter(Raft::isVoter)
+                                .count()
+                        == replicas,
+                maxMillis + cluster.options().slowWorkMillis(),
+                "node " + node + " is refilled");
+        return receivedBytes() - beforeBytes;
+    }
+
+    private void limitLinks(long rate) {
+        cluster.note("the links of node " + node + (rate == 0 ? " are fast" : " carry " + rate + " bit/s"));
+        cluster.nodes()
+                .forEach(other -> cluster.world().limitLink(SimCluster.host(node), SimCluster.host(other), rate));
+    }
+
+    private long receivedBytes() {
+        return cluster.nodes().stream()
+                .mapToLong(other -> cluster.world().bytesSent(SimCluster.host(other), SimCluster.host(node)))
+                .sum();
+    }
+}
