@@ -13,7 +13,7 @@ final class Heartbeats {
     private final Lease lease;
     private long nextNanos;
     private long round;
-    /** Whether a new round must begin at the end of this burst of events, because a read has arrived. */
+    /** Whether a new round must begin at the end of this burst of events. */
     private boolean roundWanted;
 
     Heartbeats(RaftState state, Lease lease) {
@@ -53,7 +53,7 @@ final class Heartbeats {
     }
 
     /**
-     * Called at the end of a burst of events. If a read waits for a new round of heartbeats, begins this round. Returns
+     * Called at the end of a burst of events. If a new round of heartbeats is wanted, begins this round. Returns
      * whether a round has begun.
      */
     boolean flush(long nowNanos) {
@@ -73,7 +73,7 @@ final class Heartbeats {
 
     /**
      * Requests a new round at the end of this burst of events, and returns the number of that round. A read needs a
-     * round that begins after the read has arrived.
+     * round that begins after the read has arrived, and {@link SnapshotTransfer} needs a round behind an overdue chunk.
      */
     long wantRound() {
         roundWanted = true;

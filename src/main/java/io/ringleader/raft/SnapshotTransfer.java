@@ -9,12 +9,21 @@ import java.util.Set;
  * InstallSnapshot (§7, Figure 13). The leader sends a snapshot in chunks. With each reply, the follower says where the
  * next chunk must begin. So a transfer continues after a lost chunk. It also continues after a new connection, unless
  * the leader has taken a newer snapshot. If the follower restarts, the transfer begins again.
+ *
+ * <p>A late reply does not show that a chunk is lost, because a slow link may need many seconds for one chunk. Copies
+ * of the chunk would make the link even slower. So the leader first begins a round of heartbeats, which queue up behind
+ * the chunk. It sends the chunk again only if the follower answers that round, but not the chunk.
  */
 final class SnapshotTransfer {
-    private final RaftState state;
+    /** On a slow link, the replies of a follower pause for this many election timeouts while chunks are in flight. */
+    private static final int PAUSE_TIMEOUTS = 20;
 
-    SnapshotTransfer(RaftState state) {
+    private final RaftState state;
+    private final Heartbeats heartbeats;
+
+    SnapshotTransfer(RaftState state, Heartbeats heartbeats) {
         this.state = state;
+        this.heartbeats = heartbeats;
     }
 
     // ---- leader
@@ -24,12 +33,18 @@ final class SnapshotTransfer {
         requestChunk(follower);
     }
 
-    /** Called at every {@link Raft#flush}. If the reply to a chunk is overdue, sends the chunk again. */
+    /** Called at every {@link Raft#flush}. Sends a chunk again if the chunk or its reply is lost. */
     void continueSending(Progress follower, long nowNanos) {
-        if (follower.silentFor(state.config.electionTimeoutMinNanos(), nowNanos)) {
-            // The offset stays the same. Only the waiting time begins again.
-            follower.chunkAcknowledged(follower.snapshotOffset(), nowNanos);
-            requestChunk(follower);
+        if (follower.readRound < follower.roundAfterChunk()) {
+            // The chunk may still be in flight. When it arrives, the follower gets a whole timeout to store it.
+            follower.awaitRound(follower.roundAfterChunk(), nowNanos);
+        } else if (follower.silentFor(state.config.electionTimeoutMinNanos(), nowNanos)) {
+            if (follower.roundAfterChunk() == Progress.NO_ROUND) {
+                follower.awaitRound(heartbeats.wantRound(), nowNanos);
+            } else {
+                follower.awaitChunk(follower.snapshotOffset(), nowNanos);
+                requestChunk(follower);
+            }
         }
     }
 
@@ -50,7 +65,7 @@ final class SnapshotTransfer {
                 && reply.nextOffset() != follower.snapshotOffset()) {
             // Suppose the leader sent chunk 4 twice, and two replies ask for chunk 5. The leader ignores the second
             // reply. Otherwise it would send all later chunks twice (RFC 1123 §4.2.3.1).
-            follower.chunkAcknowledged(reply.nextOffset(), nowNanos);
+            follower.awaitChunk(reply.nextOffset(), nowNanos);
             requestChunk(follower);
         }
     }
@@ -59,12 +74,12 @@ final class SnapshotTransfer {
         state.effects().sendChunk(follower.server, state.term(), follower.snapshot(), follower.snapshotOffset());
     }
 
-    /** Returns the snapshots that this leader is sending to followers that respond. */
+    /** Returns the snapshots that this leader is sending to followers that have responded lately. */
     Set<SnapshotPoint> sending(long nowNanos) {
         Set<SnapshotPoint> sending = new HashSet<>();
         for (Progress follower : state.progress) {
             if (follower.state() == Progress.State.SNAPSHOT
-                    && follower.hasResponded(state.config.electionTimeoutMaxNanos(), nowNanos)) {
+                    && follower.hasResponded(PAUSE_TIMEOUTS * state.config.electionTimeoutMaxNanos(), nowNanos)) {
                 sending.add(follower.snapshot());
             }
         }

@@ -185,7 +185,7 @@ class KnownLivenessBugsTest {
         node.receive("3>1 SnapshotReply t1 4@1 next 16");
         node.sent();
 
-        pass(node, Settings.TIMEOUT_MIN);
+        loseTheChunk(node);
         assertThat(node.sentTo(3)).contains("1>3 InstallSnapshot t1 4@1 bytes 16..32");
         node.receive("3>1 SnapshotReply t1 4@1 next 0");
 
@@ -204,9 +204,39 @@ class KnownLivenessBugsTest {
         node.node.snapshot();
         node.sent();
 
-        pass(node, Settings.TIMEOUT_MIN);
+        loseTheChunk(node);
 
         assertThat(node.sentTo(3)).contains("1>3 InstallSnapshot t1 4@1 bytes 16..32");
+    }
+
+    /** The follower answers the heartbeats that were sent after the chunk, but never the chunk. */
+    private static void loseTheChunk(OneNode node) {
+        pass(node, Settings.TIMEOUT_MIN);
+        node.receive("3>1 HeartbeatReply t1 round 1");
+        pass(node, Settings.TIMEOUT_MIN);
+    }
+
+    /** The link is slow, so the follower still answers only the heartbeats that were sent before the chunk. */
+    @Test
+    void aChunkInFlightIsNeverSentAgain() {
+        OneNode node = leaderThatSendsASnapshot();
+        for (int i = 0; i < 10; i++) {
+            pass(node, Settings.TIMEOUT_MIN);
+            node.receive("3>1 HeartbeatReply t1 round 0");
+        }
+
+        assertThat(node.sentTo(3)).noneMatch(message -> message.contains("InstallSnapshot"));
+    }
+
+    /** The follower answers the heartbeats behind a chunk at once, but has to store the chunk first. */
+    @Test
+    void aLateChunkHasAWholeTimeoutToBeStored() {
+        OneNode node = leaderThatSendsASnapshot();
+        pass(node, 5 * Settings.TIMEOUT_MIN);
+        node.receive("3>1 HeartbeatReply t1 round 1");
+        pass(node, Settings.TIMEOUT_MIN - Settings.HEARTBEAT);
+
+        assertThat(node.sentTo(3)).noneMatch(message -> message.contains("InstallSnapshot"));
     }
 
     /**

@@ -506,11 +506,14 @@ class RaftHostTest extends RaftHostHarness {
         onLoop(() -> host.onPeerUp(3));
         sendTheSnapshotTo3();
         SnapshotPoint older = group.raft.snapshot();
+        keepLeading(12_000); // node 3 is silent for so long that the leader does not keep its file
         writeAndCommit(1);
         loop.execute(() -> host.onLogTooLong(List.of(PARTITION)));
         keepLeading(400);
         assertThat(group.raft.snapshot()).isNotEqualTo(older);
 
+        deliver("3>1 HeartbeatReply t" + group.raft.term() + " round 1");
+        keepLeading(400);
         sendTheSnapshotTo3();
 
         assertThat(group.raft.snapshotsBeingSent(world.monotonicNanos())).containsExactly(group.raft.snapshot());
