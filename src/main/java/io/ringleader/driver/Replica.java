@@ -145,7 +145,10 @@ public final class Replica implements Closeable {
         });
     }
 
-    /** At any voter, returns the result of {@link StateMachine#query}. It reflects each acknowledged command. */
+    /**
+     * At any voter, returns the result of {@link StateMachine#query}. It reflects each acknowledged command. The replica
+     * waits for a leader within {@link Settings#requestTimeout}.
+     */
     public CompletableFuture<byte[]> read(byte[] question) {
         return begin(question, loop.requests::read);
     }

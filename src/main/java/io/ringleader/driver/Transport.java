@@ -110,7 +110,8 @@ final class Transport implements Closeable {
     private void receive(Socket socket) {
         try (socket) {
             socket.setSoTimeout(silenceMillis);
-            DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+            SignsOfLife signs = new SignsOfLife(socket.getInputStream(), socket.getOutputStream(), silenceMillis);
+            DataInputStream in = new DataInputStream(new BufferedInputStream(signs));
             for (boolean isFirst = true; !listener.isClosed(); isFirst = false) {
                 int length = in.readInt();
                 if ((length < 0 && length != Frame.PING) || length > Frame.MAX_BYTES) {
@@ -123,7 +124,7 @@ final class Transport implements Closeable {
                     pass(Frame.decode(bytes), length);
                 }
                 if (isFirst || length == Frame.PING) {
-                    socket.getOutputStream().write(Frame.VERSION);
+                    signs.answer();
                 }
             }
         } catch (RuntimeException e) {

@@ -210,6 +210,15 @@ class ReplicaTest {
     }
 
     @Test
+    void aReadRightAfterTheStartWaitsForALeader() throws IOException {
+        settings = new Settings(RaftConfig.defaults(), PATIENCE, 100_000);
+        CompletableFuture<byte[]> read = start(1).read(new byte[0]);
+        start(2);
+
+        assertThat(read.join()).isEqualTo(expected.query(new byte[0]));
+    }
+
+    @Test
     void aQueryThatThrowsFailsOnlyItsRead() throws IOException {
         startGroup(1L);
         assertThat(catchThrowable(running.get(1L).read(new byte[1])::join)).hasRootCauseMessage("A question is empty.");

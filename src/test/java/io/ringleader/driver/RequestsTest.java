@@ -260,6 +260,50 @@ class RequestsTest {
         assertThat(reads).allSatisfy(read -> assertThat(read.result).isCompleted());
     }
 
+    @Test
+    void aReadWaitsForALeader() throws Exception {
+        Request read = new Request(new byte[0]);
+        requests.read(read);
+        passTime();
+        assertThat(read.result).isNotDone();
+
+        burst(heartbeat(2, 1, 0));
+        answerLastReadIndex();
+        assertThat(read.result).isCompleted();
+    }
+
+    @Test
+    void aReadGoesToTheNextLeader() throws Exception {
+        Request read = new Request(new byte[0]);
+        requests.read(read);
+        burst(heartbeat(2, 1, 0));
+        burst(heartbeat(3, 2, 0));
+        burst();
+        long ask = ((Message.ReadIndex) messages.get(messages.size() - 1)).ask();
+        burst(new Message.ReadIndexReply(3, 1, 2, ask, 0));
+
+        assertThat(read.result).isCompleted();
+    }
+
+    @Test
+    void aReadThatFindsNoLeaderInTimeMayBeRepeated() throws Exception {
+        requests.read(request);
+        passTime();
+
+        assertThat(timeOut()).isEqualTo(TRY_AGAIN);
+    }
+
+    @Test
+    void aLearnerRefusesAReadAtOnce() {
+        Raft learner = new Raft(PersistentState.of(Created.learner(4)), RaftConfig.defaults(), new Random(1), 0);
+        Requests ofLearner = new Requests(learner, new Blobs(), applyThread);
+        ofLearner.read(request);
+        ofLearner.flushReads(0);
+        ofLearner.onEffects(learner.takeEffects());
+
+        assertThat(failure()).isEqualTo(TRY_AGAIN);
+    }
+
     private void answerLastReadIndex() throws Exception {
         long ask = ((Message.ReadIndex) messages.get(messages.size() - 1)).ask();
         burst(new Message.ReadIndexReply(2, 1, 1, ask, 0));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.it.Ports;
 import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.Relays;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,6 +37,7 @@ class TransportTest implements Transport.Receiver {
     private final InetSocketAddress second = new InetSocketAddress(HOST, Ports.free());
     private final List<Transport> started = new ArrayList<>();
     private final List<Frame> received = new CopyOnWriteArrayList<>();
+    private final AtomicInteger connections = new AtomicInteger();
     private volatile Supplier<InetSocketAddress> lookup = () -> second;
 
     @RegisterExtension
@@ -46,7 +49,9 @@ class TransportTest implements Transport.Receiver {
     }
 
     @Override
-    public void onConnected(long replica) {}
+    public void onConnected(long replica) {
+        connections.incrementAndGet();
+    }
 
     @AfterEach
     void closeAll() throws IOException {
@@ -89,6 +94,25 @@ class TransportTest implements Transport.Receiver {
                 lookup = () -> second;
                 assertAFrameArrivesFrom(sender);
             }
+        }
+    }
+
+    /** The frame needs twice as long as a connection may be silent. */
+    @Test
+    @Tag("slow")
+    void aLongFrameOnASlowLinkKeepsItsConnection() throws IOException {
+        start(2, 2_000);
+        Transport sender = start(1, 2_000);
+        try (Relays relay = new Relays()) {
+            InetSocketAddress relayed = relay.add(new InetSocketAddress(HOST, 0), second);
+            lookup = () -> relayed;
+            relay.limitTo(2_000_000);
+            sender.send(new Frame.Forward(1, 2, 0, new byte[1_000_000]));
+            sender.send(PROBE);
+
+            Await.until("both frames arrive", LIMIT, () -> received.size() == 2);
+            assertThat(connections).hasValue(1);
+            assertThat(sender.canForwardTo(2)).isTrue();
         }
     }
 
