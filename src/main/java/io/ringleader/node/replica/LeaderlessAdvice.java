@@ -53,7 +53,7 @@ final class LeaderlessAdvice {
     /** When each replica has last taken part in a preliminary vote. Older times are removed at each check. */
     private final Map<Replica, Long> heard = new HashMap<>();
     /** By partition: the first of the checks in a row at which it had no leader. */
-    private Map<Integer, Long> leaderlessSince = Map.of();
+    private Map<Integer, Long> leaderlessSince = new HashMap<>();
 
     private final Map<Cause, Long> nextAdviceNanos = new EnumMap<>(Cause.class);
     private long nextCheckNanos = Long.MIN_VALUE;
@@ -74,6 +74,14 @@ final class LeaderlessAdvice {
         if (message instanceof Message.PreVote || message instanceof Message.PreVoteReply) {
             heard.put(new Replica(partition, message.from()), pauses.runningNanos(nowNanos));
         }
+    }
+
+    /**
+     * Called for each periodic report of the partition's leader. A leader fills only a few learners at a time, and sends no
+     * heartbeats to the learners that wait.
+     */
+    void onLeaderReport(int partition) {
+        leaderlessSince.remove(partition);
     }
 
     void tick(long nowNanos) {

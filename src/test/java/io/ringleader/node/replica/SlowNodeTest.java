@@ -233,6 +233,20 @@ class SlowNodeTest extends RaftHostHarness {
     }
 
     @Test
+    void anEmptyReplicaThatWaitsForItsCopyGivesAdviceOnlyWhenItsLeaderFallsSilent() {
+        int partition = preferring1(1);
+        onLoop(() -> host.lifecycle().createLearner(partition));
+        repeatForSeconds(30, () -> {
+            deliver("2>1 Heartbeat t5 commit 0 round 0");
+            onLoop(() -> host.onSize(partition, 1_000));
+        });
+        assertThat(advice.warnings()).isEmpty();
+
+        repeatForSeconds(12, () -> deliver("2>1 Heartbeat t5 commit 0 round 0"));
+        assertThat(advice.warnings()).singleElement().asString().contains(RECOVER);
+    }
+
+    @Test
     void aLearnerThatReachesAMajorityDoesNotAdviseToRecover() {
         addLearner();
         repeatForSeconds(12, () -> deliver("2>1 Heartbeat t5 commit 0 round 0"));
