@@ -36,6 +36,9 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
         /** Called when {@link #isReached} has changed. */
         void onReach(DialledLink link);
 
+        /** Called at each tick while a message {@linkplain LinkFrames#isArrivingSlowly arrives slowly}. */
+        void onSlowMessage(DialledLink link);
+
         void onClosed(DialledLink link, String reason);
     }
 
@@ -246,6 +249,9 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
             close("it does not answer");
         }
         updateReach();
+        if (isReached && frames.isArrivingSlowly()) {
+            listener.onSlowMessage(this);
+        }
     }
 
     private boolean isDead() {

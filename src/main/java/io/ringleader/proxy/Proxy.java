@@ -323,6 +323,11 @@ public final class Proxy {
         }
 
         @Override
+        public void onSlowMessage(DialledLink link) {
+            core.router.leaders.onSlowMessage(link.node().id());
+        }
+
+        @Override
         public void onClosed(DialledLink link, String reason) {
             if (dialler.remove(link, reason) && core != null) {
                 core.router.leaders.onPeerDown(link.node().id());

@@ -38,6 +38,9 @@ public final class LinkFrames {
     /** The message of which only a part has arrived; otherwise null. A client's input buffer has no room for a batch. */
     private ByteBuffer arriving;
 
+    /** How many ticks have passed since the message {@link #arriving} began to arrive. */
+    private int arrivingTicks;
+
     private int announcedCrc;
     private int silentTicks;
     private long writtenBytes;
@@ -78,6 +81,7 @@ public final class LinkFrames {
             announcedCrc = (int) in.getLong();
             if (length > in.remaining()) {
                 arriving = ByteBuffer.allocate(length);
+                arrivingTicks = 0;
             } else if (length > 0) {
                 deliver(take(in, length), receiver);
             }
@@ -117,6 +121,11 @@ public final class LinkFrames {
         return arriving == null ? 0 : arriving.position();
     }
 
+    /** Returns whether one message has been arriving for at least the time between two ticks. */
+    public boolean isArrivingSlowly() {
+        return arriving != null && arrivingTicks > 1;
+    }
+
     /** Returns about how much output the other end has taken. */
     public long takenBytes() {
         return writtenBytes - connection.pendingOutputBytes();
@@ -126,6 +135,7 @@ public final class LinkFrames {
 
     public void tick() {
         silentTicks++;
+        arrivingTicks++;
         if (connection.pendingOutputBytes() == 0) {
             connection.write(PING, 0, PING.length);
         }

@@ -27,6 +27,9 @@ final class BatchAttempts {
     private boolean beganLate;
 
     private long sentNanos;
+    /** When the attempt began, or when the router last saw that its link is only slow. */
+    private long waitingSinceNanos;
+
     private long retryNanos;
 
     /** The id of the request with which the batch was last sent; 0 if the router does not wait for a result. */
@@ -76,6 +79,7 @@ final class BatchAttempts {
         followsHint = hintedRelay != Servers.NO_NODE;
         hintedRelay = Servers.NO_NODE;
         sentNanos = nowNanos;
+        waitingSinceNanos = nowNanos;
         retryNanos = Long.MAX_VALUE;
         count++;
     }
@@ -116,6 +120,14 @@ final class BatchAttempts {
 
     long ageNanos(long nowNanos) {
         return nowNanos - sentNanos;
+    }
+
+    long waitedNanos(long nowNanos) {
+        return nowNanos - waitingSinceNanos;
+    }
+
+    void restartWait(long nowNanos) {
+        waitingSinceNanos = nowNanos;
     }
 
     /** Whether the batch was sent only once, and waits for its result. */

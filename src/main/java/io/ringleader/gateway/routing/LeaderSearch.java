@@ -69,11 +69,16 @@ public final class LeaderSearch {
     /** Called when the last target has served the batch. Later batches take the same way. */
     void onServed(Batch batch) {
         BatchAttempts attempts = batch.attempts;
+        long nowNanos = clock.monotonicNanos();
+        long tookNanos = attempts.ageNanos(nowNanos);
         if (!attempts.atNearReplica) {
             leaders[batch.partition()] = attempts.target;
             if (routes.hasZoneOfProxy()) {
-                roundTrips.onServed(attempts.target, attempts.ageNanos(clock.monotonicNanos()));
+                roundTrips.onServed(attempts.target, tookNanos);
             }
+        }
+        if (tookNanos >= settings.attemptNanos() / 2) {
+            restartWaits(attempts.firstHop(), tookNanos, nowNanos); // only later requests can be queued behind it
         }
         if (attempts.via != Servers.NO_NODE) {
             routes.foundDetour(attempts.target, attempts.via);
@@ -104,7 +109,26 @@ public final class LeaderSearch {
         long maxNanos = batch.attempts.isInZone()
                 ? roundTrips.followerWaitNanos(leaders[batch.partition()], batch.aside.isDeferred)
                 : settings.attemptNanos(batch.bytes.length);
-        return batch.attempts.awaitsResult() && batch.attempts.ageNanos(nowNanos) >= maxNanos;
+        return batch.attempts.awaitsResult() && batch.attempts.waitedNanos(nowNanos) >= maxNanos;
+    }
+
+    /** Called repeatedly while one message of the node is arriving slowly. Results may be in it, or behind it. */
+    public void onSlowMessage(int node) {
+        restartWaits(node, Long.MAX_VALUE, clock.monotonicNanos());
+    }
+
+    /**
+     * Restarts the wait of the attempts up to this age, because their link makes progress, as TCP does (RFC 6298 §5.3). Suppose
+     * a result needs 3 s on a slow link: if the router asked again each second, the copies would delay all later results.
+     */
+    private void restartWaits(int node, long ageMaxNanos, long nowNanos) {
+        for (PartitionQueue queue : queues) {
+            for (Batch batch : queue.inFlight) {
+                if (batch.attempts.awaitsResultFrom(node) && batch.attempts.ageNanos(nowNanos) <= ageMaxNanos) {
+                    batch.attempts.restartWait(nowNanos);
+                }
+            }
+        }
     }
 
     /** Gives up the attempt that got no result in time, and chooses another node. */

@@ -25,7 +25,9 @@ public record RouterSettings(
     /** With the default timeouts, a proxy waits at most 200 ms for a follower. */
     private static final int ZONE_ATTEMPT_SHARE = 5;
 
-    private static final int MIB = 1 << 20;
+    /** With the default timeouts, a link of 2 Mbit/s carries this much in the time of one attempt. */
+    private static final int ATTEMPT_BYTES = 250_000;
+
     private static final int JOINING_MAX_BYTES = 16 << 10;
 
     public RouterSettings(
@@ -60,13 +62,13 @@ public record RouterSettings(
     }
 
     /**
-     * Returns how long to wait for a result before a batch of this size is sent again. Suppose a client sets values of
-     * 5 MiB, and the disks need more than {@code attemptNanos} for them. If this gateway sent the values again after
-     * each {@code attemptNanos}, the same megabytes would cross the network several times, and heartbeats would wait
+     * Returns how long to wait for a result before a batch of this size is sent again. Suppose a client sets a value of
+     * 1 MB, and the link or the disks need more than {@code attemptNanos} for it. If this gateway sent the value again after
+     * each {@code attemptNanos}, the same megabyte would cross the network several times, and heartbeats would wait
      * behind them.
      */
     long attemptNanos(int batchBytes) {
-        return attemptNanos * (1 + batchBytes / MIB);
+        return attemptNanos + attemptNanos / ATTEMPT_BYTES * batchBytes;
     }
 
     /**

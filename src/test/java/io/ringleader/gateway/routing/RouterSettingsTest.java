@@ -10,8 +10,8 @@ class RouterSettingsTest {
      */
     @Test
     void aLargeBatchHasMoreTimeBeforeItIsSentAgain() {
-        RouterSettings settings = new RouterSettings(5_000, 1_000, 8 << 20, 8 << 20, 64 << 20);
-        assertThat(settings.attemptNanos(100_000)).isEqualTo(1_000);
-        assertThat(settings.attemptNanos(5 << 20)).isEqualTo(6_000);
+        RouterSettings settings = new RouterSettings(5_000_000_000L, 1_000_000_000L, 8 << 20, 8 << 20, 64 << 20);
+        assertThat(settings.attemptNanos(100)).isEqualTo(1_000_400_000L);
+        assertThat(settings.attemptNanos(500_000)).isEqualTo(3_000_000_000L);
     }
 }
