@@ -31,11 +31,13 @@ class SlowLinkIT {
     final Processes processes = Processes.untilEndOfTest();
 
     @ParameterizedTest
-    @CsvSource({"2000000, 120", "10000000, 240"})
+    @CsvSource({"2000000, 120, false", "10000000, 240, false", "10000000, 120, true"})
     @Timeout(400)
-    void aNewDiskIsFilledWithLittleMoreTrafficThanItsData(long bitsPerSecond, int items) throws IOException {
+    void aNewDiskIsFilledWithLittleMoreTrafficThanItsData(long bitsPerSecond, int items, boolean isOfLastRelease)
+            throws Exception {
+        Path jarOfNode3 = isOfLastRelease ? EarlierRelease.last().jar() : Processes.JAR;
         try (Relays relay = new Relays()) {
-            List<ProcessNode> nodes = startWithNode3Behind(relay);
+            List<ProcessNode> nodes = startWithNode3Behind(relay, jarOfNode3);
             ProcessNode refilled = nodes.get(2);
             try (SocketClient client = nodes.get(0).connect()) {
                 for (int item = 0; item < items; item++) {
@@ -66,13 +68,15 @@ class SlowLinkIT {
                         Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds(),
                         writes.get());
                 assertThat(passedBytes).isBetween(dataBytes, dataBytes * 3 / 2);
-                assertThat(refilled.log()).doesNotContain("ringleader recover");
+                if (!isOfLastRelease) {
+                    assertThat(refilled.log()).doesNotContain("ringleader recover");
+                }
             }
         }
     }
 
     /** The logs are short, so that the leaders have to send snapshots. */
-    private List<ProcessNode> startWithNode3Behind(Relays relay) throws IOException {
+    private List<ProcessNode> startWithNode3Behind(Relays relay, Path jarOfNode3) throws IOException {
         Path directory = processes.directory();
         Path file = directory.resolve("cluster.toml");
         List<ProcessNode> nodes = IntStream.rangeClosed(1, 3)
@@ -91,6 +95,7 @@ class SlowLinkIT {
             setup.node(node.id, loopback(node.clientPort), dialled, node.data).and("peer_listen", peer);
         }
         setup.write(file);
+        nodes.get(2).withJar(jarOfNode3);
         for (ProcessNode node : nodes) {
             node.start();
         }

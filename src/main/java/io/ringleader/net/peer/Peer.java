@@ -40,6 +40,8 @@ final class Peer {
     long endedProcess;
     /** Whether the host of the peer has refused the last connection that this node tried to make. */
     boolean refuses;
+    /** Whether the last connection that this node tried to make has found a release that is too old. */
+    boolean isTooOld;
 
     /** When this node last dialled the peer. */
     long dialledNanos;

@@ -29,6 +29,8 @@ final class LeaderlessAdvice {
     private enum Cause {
         NO_MAJORITY(". Start the nodes that are down. If no majority can return with its data,"
                 + " run \"ringleader recover --config FILE\""),
+        OLD_RELEASE(", because other nodes run a release that is too old for this node. Upgrade those nodes, see"
+                + " docs/upgrading.md"),
         ONE_WAY(", because other nodes accept the connections of this node, but do not connect back. If this node has a"
                 + " new address, wait until DNS has it. Otherwise check its peer address and the firewalls"),
         DISKS(", although a majority is connected. Check the disks of the nodes: they are slow, full or hang"),
@@ -119,7 +121,7 @@ final class LeaderlessAdvice {
             List<Integer> nodes = groups.assigned(group.partition);
             boolean mayHaveLeader = nodes.stream().anyMatch(others::isOneWay)
                     && 2 * nodes.stream().filter(others::isConnected).count() > nodes.size();
-            return mayHaveLeader ? Cause.ONE_WAY : Cause.NO_MAJORITY;
+            return mayHaveLeader ? Cause.ONE_WAY : withoutMajority();
         }
         if (!group.raft.isVoter() && !group.isReverted()) {
             // A learner gets no requests for votes, so it cannot tell whether the connected voters have their data.
@@ -127,7 +129,7 @@ final class LeaderlessAdvice {
             int self = Servers.nodeOf(group.raft.id());
             LongPredicate isConnected =
                     voter -> Servers.nodeOf(voter) != self && health.isConnected(Servers.nodeOf(voter));
-            return group.raft.configuration().isMajority(isConnected) ? Cause.UNKNOWN : Cause.NO_MAJORITY;
+            return group.raft.configuration().isMajority(isConnected) ? Cause.UNKNOWN : withoutMajority();
         }
         LongPredicate takesPart = voter ->
                 voter == group.raft.id() ? !group.isReverted() : heard.containsKey(new Replica(group.partition, voter));
@@ -143,6 +145,11 @@ final class LeaderlessAdvice {
         }
         // Suppose this node has a new address, and DNS still has the old address: healthy voters cannot answer.
         LongPredicate cannotAnswer = voter -> others.isOneWay(Servers.nodeOf(voter));
-        return group.raft.configuration().isMajority(hasData.or(cannotAnswer)) ? Cause.ONE_WAY : Cause.NO_MAJORITY;
+        return group.raft.configuration().isMajority(hasData.or(cannotAnswer)) ? Cause.ONE_WAY : withoutMajority();
+    }
+
+    /** The refused nodes may have the newest data, and may still serve clients. A recovery would split the cluster. */
+    private Cause withoutMajority() {
+        return others.refusesOldRelease() ? Cause.OLD_RELEASE : Cause.NO_MAJORITY;
     }
 }

@@ -396,6 +396,15 @@ class ClusterReportTest {
                 .contains("ringleader recover");
     }
 
+    @Test
+    void noRecoveryIsSuggestedBesideANodeThatIsTooOld() {
+        NodeReport old = NodeReport.silent(2, "node-2", "it runs a release before 1.0.0");
+
+        assertThat(print(node(1, "follower", 0, 7), old))
+                .contains("may still serve")
+                .doesNotContain("recover");
+    }
+
     private static NodeReport withRecovery(NodeReport node, String name, String value) {
         return new NodeReport(
                 node.id(),
