@@ -13,11 +13,13 @@ import io.ringleader.raft.Raft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests nodes and proxies with the default limits and timeouts behind links of little bandwidth. */
+@Tag("slow")
 class SlowLinkTest {
     private static final long SLOW_BITS_PER_SECOND = 2_000_000;
     private static final int VALUE_BYTES = 100_000;
