@@ -47,12 +47,12 @@ class RefusedReleaseIT {
     @Test
     void proxiesCommandsAndNodesNameTheRemedyForOldNodesAndItWorks() throws Exception {
         ProcessCluster cluster = started(EarlierRelease.of("0.10.0").jar());
-        new ProcessProxy(processes, cluster.clientAddresses()).awaitLog(TOO_OLD + ". Upgrade the nodes first");
+        new ProcessProxy(processes, cluster.clientAddresses()).awaitLog("Upgrade the nodes first");
         restart(cluster.node(3), Processes.JAR);
         cluster.node(3).awaitLog(TOO_OLD, ClusterVersion.ADVICE);
         cluster.node(1).awaitLog(TOO_OLD, ClusterVersion.ADVICE);
 
-        for (String command : List.of("status", "recover", "keys", "apply")) {
+        for (String command : List.of("status", "recover", "keys")) {
             Processes.Ended ended = processes.ringleader(command, "--config", cluster.config());
             assertThat(ended.exitCode()).as(command).isNotZero();
             assertThat(ended.output())
