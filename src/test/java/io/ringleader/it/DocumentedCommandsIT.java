@@ -69,8 +69,7 @@ class DocumentedCommandsIT {
         Files.createSymbolicLink(directory.resolve("bin"), ROOT.resolve("bin"));
         Path kept = processes.directory();
         KeptFiles.unpack(KeptFiles.FIRST.resolve("cluster.zip"), kept);
-        ProcessCluster shop = new ProcessCluster(
-                processes, Map.of("cluster.name", "\"earlier\"", "limits.batch_max_bytes", 2_097_152));
+        ProcessCluster shop = new ProcessCluster(processes, Map.of("cluster.name", "\"earlier\""));
         Files.copy(shop.directory.resolve("cluster.toml"), directory.resolve("shop.toml"));
         for (ProcessNode node : shop.nodes) {
             Files.move(kept.resolve("node" + node.id), node.data);

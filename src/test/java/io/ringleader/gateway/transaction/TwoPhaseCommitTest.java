@@ -146,7 +146,8 @@ class TwoPhaseCommitTest {
         answer(Op.PREPARE, Vote.BUSY, Vote.BUSY);
         side.world.standStillMillis(ClientSide.COMMAND_TIMEOUT_MILLIS - LONGEST_PAUSE_MILLIS);
         side.world.runMillis(2 * LONGEST_PAUSE_MILLIS);
-        assertThat(client.heard()).startsWith("SERVER_ERROR not applied: busy");
+        assertThat(client.heard()).startsWith("SERVER_ERROR not applied: busy, its keys were free");
+        assertThat(side.asked).extracting(Asked::op).doesNotContain(Op.PREPARE);
     }
 
     /** The process is stopped while the transaction waits for its next attempt. */

@@ -74,6 +74,12 @@ class LinkTest {
     }
 
     @Test
+    void aProxyThatKnowsNoPartitionKeysIsRefusedByAClusterWithThem() {
+        OneThreadCluster keyed = ManualLink.cluster(1, options -> options.hasPartitionKeys = true);
+        assertThat(keyed.client(1).ask("proxy 1")).contains("Upgrade this proxy");
+    }
+
+    @Test
     void aProxyCanDoOnlyWhatAClientCan() {
         byte[] foreign = cluster.keyOf(1, 0).getBytes(US_ASCII);
         TransactionId ofNode = new TransactionId(1, 1, 1);
