@@ -26,6 +26,7 @@ final class Compiler {
         tool.setJsModuleType(JSModuleType.NONE);
         tool.setOptimizationLevel(TeaVMOptimizationLevel.ADVANCED);
         tool.setObfuscated(!isReadable);
+        tool.getTransformers().add(TreeMapRepair.class.getName());
         tool.setMainClass(Engine.class.getName());
         tool.setClassPath(classPath.stream().map(Path::toFile).toList());
         tool.setTargetDirectory(file.getParent().toFile());
