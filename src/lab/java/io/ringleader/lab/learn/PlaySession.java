@@ -20,6 +20,7 @@ import java.util.List;
  * error   why the line was not possible. Nothing has changed then, unless "failed" is true
  * failed  true if a check stopped the line in the middle. The session is empty then, and the page repeats the old lines
  * broken  the safety property that broke first, if one is broken
+ * lost    a committed command that no node has any more, if there is one
  * state   the nodes, the messages in flight, the links that are cut, and the safety properties
  * </pre>
  */

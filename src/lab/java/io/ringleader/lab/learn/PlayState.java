@@ -21,7 +21,7 @@ final class PlayState {
     private PlayState() {}
 
     /**
-     * Writes the fields {@code broken} and {@code state}.
+     * Writes the fields {@code broken}, {@code lost} and {@code state}.
      *
      * @param ids the numbers of the messages in flight
      */
@@ -31,9 +31,10 @@ final class PlayState {
             json.name("section").value(broken.section()).name("text").value(broken.text());
             json.end('}');
         });
+        cluster.properties.lostCommand().ifPresent(lost -> json.name("lost").value(lost));
         json.name("state").begin('{').name("millis").value(cluster.now() / Settings.MILLI);
         json.name("nodes").begin('[');
-        cluster.nodes().forEach(node -> node(node, cluster.now(), json));
+        cluster.nodes().forEach(node -> node(node, cluster, json));
         json.end(']').name("messages").begin('[');
         messages(cluster.network.inFlight(), ids, json);
         json.end(']').name("cuts").begin('[');
@@ -45,21 +46,18 @@ final class PlayState {
 
     private static void property(SafetyProperties.State property, Json json) {
         json.begin('{').name("name").value(property.name()).name("section").value(property.section());
-        json.name("says")
-                .value(property.says())
-                .name("holds")
-                .value(property.holds())
-                .end('}');
+        json.name("says").value(property.says()).name("holds").value(property.holds());
+        json.name("damage").value(property.damage()).end('}');
     }
 
-    private static void node(RaftNode node, long nowNanos, Json json) {
+    private static void node(RaftNode node, RaftCluster cluster, Json json) {
         json.begin('{').name("id").value(node.id).name("up").value(node.isUp());
         if (node.isUp()) {
             Raft raft = node.raft();
             json.name("role").value(raft.role().name()).name("term").value(raft.term());
             json.name("vote").value(raft.votedFor()).name("leader").value(raft.leader());
             json.name("commit").value(raft.commitIndex()).name("applied").value(node.appliedIndex());
-            json.name("timeoutMillis").value(nextTimeout(node, nowNanos) / Settings.MILLI);
+            json.name("timeoutMillis").value(nextTimeout(node, cluster.now()) / Settings.MILLI);
         } else {
             HardState hard = node.disk.hardState();
             json.name("role").value("").name("term").value(hard.term());
@@ -71,15 +69,17 @@ final class PlayState {
                     .name("timeoutMillis")
                     .value(0);
         }
+        // A node that is down has no commit index, so its log shows all entries that are committed.
+        long committed = cluster.properties.committedPrefix(node);
+        json.name("filled").value(node.isUp() ? Math.min(committed, node.raft().commitIndex()) : committed);
         json.name("durable").value(node.disk.lastIndex());
         json.name("waitingWrites").value(node.disk.waitingWrites());
-        SnapshotPoint base = node.isUp() ? node.raft().logBase() : node.disk.snapshot();
+        SnapshotPoint base = node.base();
         json.name("base").begin('{').name("index").value(base.index());
         json.name("term").value(base.term()).end('}');
         json.name("last").value(node.isUp() ? node.raft().lastIndex() : node.disk.lastIndex());
         json.name("log").begin('[');
-        for (Entry entry :
-                node.isUp() ? node.log().from(node.log().lastIndex() - SHOWN + 1) : endOf(node.disk.entries())) {
+        for (Entry entry : endOf(node.entries())) {
             entry(node.disk.withPayload(entry), json);
         }
         json.end(']').end('}');

@@ -108,6 +108,16 @@ public final class RaftNode {
         return new LogView(raft);
     }
 
+    /** The point after which the log begins. While the node is down, its log is the log on its disk. */
+    public SnapshotPoint base() {
+        return isUp() ? raft.logBase() : disk.snapshot();
+    }
+
+    /** The entries after {@link #base}. */
+    public List<Entry> entries() {
+        return isUp() ? log().from(0) : disk.entries();
+    }
+
     public boolean isLeader() {
         return isUp() && raft.isLeader();
     }

@@ -59,8 +59,15 @@ public final class SafetyProperties implements NodeEvents {
         }
     }
 
-    /** @param says the property in the words of the paper */
-    public record State(String name, String section, String says, boolean holds) {}
+    /**
+     * @param says the property in the words of the paper
+     * @param damage what has broken the property. Empty if the property holds
+     */
+    public record State(String name, String section, String says, String damage) {
+        public boolean holds() {
+            return damage.isEmpty();
+        }
+    }
 
     /** @param text what has happened, for example {@code nodes 1 and 3 lead term 2} */
     public record Broken(String property, String section, String text) {}
@@ -109,7 +116,7 @@ public final class SafetyProperties implements NodeEvents {
     /** Returns all properties, in the order of Figure 3. */
     public List<State> all() {
         return Arrays.stream(Property.values())
-                .map(each -> new State(each.title, each.section, each.says, !broken.containsKey(each)))
+                .map(each -> new State(each.title, each.section, each.says, broken.getOrDefault(each, "")))
                 .toList();
     }
 
@@ -118,6 +125,38 @@ public final class SafetyProperties implements NodeEvents {
         return broken.entrySet().stream()
                 .findFirst()
                 .map(first -> new Broken(first.getKey().title, first.getKey().section, first.getValue()));
+    }
+
+    /**
+     * Returns the index up to which this log has only entries that leaders have committed. In a variant of Raft, the
+     * commit index of the node may be higher.
+     */
+    public long committedPrefix(RaftNode node) {
+        long prefix = node.base().index();
+        for (Entry entry : node.entries()) {
+            if (entry.index() > committedIndex() || !entry.equals(committed(entry.index()))) {
+                break;
+            }
+            prefix = entry.index();
+        }
+        return prefix;
+    }
+
+    /**
+     * Describes the first committed command that is in no log and in no snapshot. This loss breaks no property of Figure
+     * 3 until the next leader is elected.
+     */
+    public Optional<String> lostCommand() {
+        long kept =
+                cluster.nodes().stream().mapToLong(this::committedPrefix).max().orElse(0);
+        return committed.stream()
+                .skip(kept)
+                .map(Committed::entry)
+                .filter(entry -> entry.type() == EntryType.COMMANDS)
+                .filter(entry -> cluster.nodes().stream()
+                        .noneMatch(node -> node.entries().contains(entry)))
+                .findFirst()
+                .map(SafetyProperties::text);
     }
 
     long committedIndex() {

@@ -74,6 +74,11 @@ public final class TraceValidator implements StepObserver {
         return timesTaken;
     }
 
+    /** Returns whether the specification has committed the entry at this point. */
+    public boolean isCommitted(SnapshotPoint point) {
+        return history.isCommitted(point);
+    }
+
     // ---- steps
 
     @Override

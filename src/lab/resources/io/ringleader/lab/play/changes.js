@@ -19,9 +19,18 @@ function changesSince(session, at) {
   const told = trace.filter((line) => /^\d+ (refuses|serves|cannot|does not|restores|was removed)/.test(line)).map((line) => 'Node ' + line + '.');
   const all = [...new Set([...told.slice(0, 2), ...ofNodes])].slice(0, MOST_CHANGES);
   const sent = sentSentences(after.messages.filter((message) => !before.messages.some((old) => old.id === message.id)));
-  const lost = /^(quiet )?drop/.test(session.lines[session.at - 1]) ? before.messages.filter((old) => !after.messages.some((message) => message.id === old.id)) : [];
-  return [...all, ...sent.slice(0, 4), ...together(lost.map((message) => [message.to, ['never receives', 'never receive',
+  return [...all, ...sent.slice(0, 4), ...together(droppedSince(session, at).map((message) => [message.to, ['does not receive', 'do not receive',
     message.type.endsWith('Reply') ? 'the answer of node ' + message.from : contentOf(message)]]))];
+}
+
+/** The messages that the last action has dropped. Messages that earlier lines have delivered are not among them. */
+function droppedSince(session, at) {
+  const last = session.lines.findLastIndex((line) => !showsOnly(line));
+  if (last < at || !/^(quiet )?drop/.test(session.lines[last])) {
+    return [];
+  }
+  const [before, after] = [last - 1, last].map((step) => session.steps[step].answer.state.messages);
+  return before.filter((old) => !after.some((message) => message.id === old.id));
 }
 
 /* Each change is a verb in the singular, the same verb in the plural, and the rest of the sentence. */
@@ -114,4 +123,33 @@ function entriesInWords(from, to) {
 function nodesInWords(all) {
   const ids = [...new Set(all)].sort((a, b) => a - b);
   return ids.length === 1 ? 'node ' + ids[0] : 'nodes ' + ids.slice(0, -1).join(', ') + ' and ' + ids[ids.length - 1];
+}
+
+/** The most important of the things that a node does comes first. */
+const NEWS = [/^\d+ (stops|is leader|answers)|^the client/, /^\d+ (is (pre-)?candidate|refuses|serves|cannot|does not|restores|was removed)/, /^\d+ (applies|is )/];
+
+/** What happened last, without the messages, which are in the picture. */
+function newsOf(session) {
+  for (let at = session.at; at > Math.max(0, session.at - 30); at--) {
+    const { line, answer } = session.steps[at - 1];
+    const told = NEWS.map((what) => answer.trace.filter((each) => what.test(each))).find((each) => each.length > 0);
+    if (told) {
+      return told.slice(-2).map((each) => (each.startsWith('the') ? 'T' + each.slice(1) : 'Node ' + inPlainWords(each)));
+    }
+    if (!/^(quiet |time|tick|deliver|pass|stabilize|heartbeat)/.test(line) && isSeen(line)) {
+      return [inWords(line)];
+    }
+  }
+  return [];
+}
+
+/** "1 applies 2@1 3@1" becomes "1 applies entries 2 and 3". */
+function inPlainWords(told) {
+  const line = told.replace(/: won the election of term \d+$/, ''); // "is leader in term 1" says the same
+  const entries = / applies (.*)/.exec(line);
+  if (!entries) {
+    return line;
+  }
+  const indexes = entries[1].split(' ').map((entry) => parseInt(entry, 10));
+  return line.slice(0, entries.index) + ' applies ' + entriesInWords(indexes[0], indexes[indexes.length - 1]);
 }

@@ -92,14 +92,15 @@ class Clock {
     const from = this.settling;
     this.settling = -1;
     const answer = this.app.run(line, millis);
-    if (answer.error) {
-      this.lines = this.skips ? this.lines : [];
-    } else if (from >= 0) {
+    if (answer.error && !this.skips) {
+      this.lines = [];
+      this.app.showError(answer.error);
+    } else if (!answer.error && from >= 0) {
       session.fold(from, line);
       this.app.draw(0);
     }
     // what changes nothing that can be seen takes no time
-    if (millis > 0 && this.isBusy && (!isSeen(line) || SHOWS_ONLY.includes(this.lines[0].split(' ')[0]))) {
+    if (millis > 0 && this.isBusy && (!isSeen(line) || showsOnly(this.lines[0]))) {
       this.next(millis);
     }
   }

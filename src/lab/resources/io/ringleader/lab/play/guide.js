@@ -7,6 +7,9 @@ class Guide {
     this.box = element('guide');
     this.works = new Map();
     this.key = '';
+    this.isPressed = false;
+    this.box.addEventListener('pointerdown', () => { this.isPressed = true; });
+    ['pointerup', 'pointercancel', 'contextmenu'].forEach((type) => window.addEventListener(type, () => this.release()));
     this.box.addEventListener('click', (click) => {
       const button = click.target.closest('[data-work]');
       if (button) {
@@ -15,8 +18,22 @@ class Guide {
     });
   }
 
-  /** Makes the text again only if it says something else. A button keeps the focus. */
+  /** The click follows the release of the mouse button, so the text catches up only after a timeout. */
+  release() {
+    if (this.isPressed) {
+      this.isPressed = false;
+      setTimeout(() => this.show());
+    }
+  }
+
+  /**
+   * Makes the text again only if it says something else. A button keeps the focus. While the reader holds the mouse button,
+   * nothing changes, because a button that is replaced loses its click.
+   */
   show() {
+    if (this.isPressed) {
+      return;
+    }
     this.made = new Map();
     const content = this.content().flat().filter((part) => part);
     const key = content.map((part) => part.outerHTML).join('');
@@ -175,40 +192,45 @@ class Guide {
   }
 
   level(level) {
-    const { broken } = this.app.session.answer;
-    if (broken) {
-      return this.won(level, broken);
+    const { levels, session, clock } = this.app;
+    const damage = damageOf(level, session.state);
+    if (damage) {
+      return this.won(level, damage);
     }
-    const { levels } = this.app;
+    const { broken } = session.answer;
+    const hints = levels.hintsOf(level);
     return [this.heading(level.title, 'levels', 'All levels'),
       this.app.stepsToBeat ? html('p', { class: 'left' }, 'This is Raft, but one rule is missing. The sender of your link needed ' + stepsInWords(this.app.stepsToBeat) + '.') : null,
       html('p', { class: 'goal' }, html('b', {}, 'Your goal: '), ...explained(level.goal)), text(level.situation),
-      html('p', { class: 'aside' }, 'Choose a node, a link or a message in the picture, and see what you can do to it.'),
-      ...levels.hintsOf(level).map((hint, k) => html('div', { class: 'hint' }, html('p', {}, ...explained(hint.text)),
+      broken ? html('p', { class: 'left other' }, 'You have broken ' + broken.property + ', but this level asks for ' + level.property + ', which still holds.')
+        : html('p', { class: 'aside' }, 'Choose a node, a link or a message in the picture, and see what you can do to it.'),
+      ...hints.map((hint, k) => html('div', { class: 'hint' }, html('p', {}, ...explained(hint.text)),
         hint.commands ? this.button('do ' + k, hint.commands.map((line) => html('code', {}, line)), () => this.app.carryOut(hint.commands)) : null)),
+      hints.length > 0 && !clock.isBusy && !followsHints(level, session.lines)
+        ? html('p', { class: 'left', role: 'status' }, 'The hints need the start of the level. Choose “Begin again”, and follow them in order.') : null,
       levels.hasMoreHints(level) ? this.button('hint', 'Give me a hint', () => {
         levels.askForHint(level);
         this.show();
       }) : null,
-      this.app.session.at > level.begin.length ? this.button('again', 'Begin again', () => this.app.goTo(level.begin.length)) : null];
+      session.isAfter(level.begin) ? null : this.button('again', 'Begin again', () => this.app.beginAgain(level.begin))];
   }
 
-  won(level, broken) {
+  won(level, property) {
     this.app.levels.solve(level);
     const next = this.app.levels.after(level);
     const isRevealed = this.app.levels.revealed.has(level);
     return [this.heading('You broke it', 'levels', 'All levels'),
-      html('p', { class: 'broken' }, html('b', {}, broken.property + ' ' + broken.section + ': '), broken.text),
+      html('p', { class: 'broken' }, html('b', {}, property.name + ' ' + property.section + ': '), property.damage),
       ...this.rule(level, 'large'),
       this.button('real', 'Try the same on the real Raft', () => this.app.openReal(level), isRevealed ? 'large' : ''),
       next ? this.button('following', 'Next level', () => this.app.openLevel(next.name)) : null,
-      this.button('again', 'Begin again', () => this.app.openLevel(level.name)),
+      this.button('again', 'Begin again', () => this.app.beginAgain(level.begin)),
       ...this.challenge(level)];
   }
 
   /** A link to a file would open only on this computer, so only a page from a web server offers the challenge. */
   challenge(level) {
-    if (location.protocol === 'file:') {
+    if (IS_FILE) {
       return [html('p', { class: 'aside' }, 'Put this file on a web server, and you can send this level to others as a challenge.')];
     }
     const [sentence, link] = challengeOf(level, stepsToBreak(level, this.app.session));
@@ -279,33 +301,34 @@ class Guide {
       return [heading, ...this.outcome(incident, outcome)];
     }
     const goOn = (lines) => this.app.carryOut([...lines, THEN, ...incident.then], true);
-    const hasActed = session.at > incident.begin.length;
+    const hasActed = !session.isAfter(incident.begin);
+    const told = hasActed ? '' : 'story'; // later, the lecture view tells what the nodes do
     return [heading,
-      html('p', { class: 'report' }, html('b', {}, incident.who), incident.report, ' ',
+      html('p', { class: 'report' }, html('b', { class: told }, incident.who), html('span', { class: told }, incident.report), ' ',
         html('a', { href: incident.address, target: '_blank', rel: 'noreferrer' }, 'Source: ' + incident.source)),
-      text(incident.situation),
+      html('p', { class: told }, ...explained(incident.situation)),
       ...(clock.isBusy ? [html('p', { class: 'left', role: 'status' }, 'The incident takes its course…')]
         : hasActed ? [this.button('go-on', 'See whether that helps', () => goOn([]), 'large'),
-          this.button('again', 'Begin again', () => this.app.openIncident(incident.name))]
+          this.button('again', 'Begin again', () => this.app.beginAgain(incident.begin))]
           : [html('b', {}, 'How do you save the cluster?'),
             ...incident.choices.map((choice, k) => this.button('choice ' + k, choice.text, () => goOn(choice.commands))),
             html('p', { class: 'aside' }, 'Or try your own idea in the picture.')])];
   }
 
   outcome(incident, outcome) {
-    const { lines, answer: { broken } } = this.app.session;
+    const { lines, answer } = this.app.session;
     const [title, sentence] = OUTCOMES[outcome];
     const choice = choiceOf(incident, lines);
     const again = (style) => this.button('again', 'Try something else', () => this.app.openIncident(incident.name), style);
     const real = (style) => this.button('ringleader', 'See what Ringleader does', () => this.app.openRingleader(incident.name), style);
-    return [html('p', { class: outcome === 'saved' ? 'saved' : 'broken' }, html('b', {}, title + '. '), broken ? broken.property + ': ' + broken.text + '.' : sentence),
-      choice?.outcome === outcome ? text(choice.why) : null,
+    return [html('p', { class: outcome === 'saved' ? 'saved' : 'broken' }, html('b', {}, title + '. '), outcome === 'damaged' ? damageInWords(answer) : sentence),
+      choice?.outcome === outcome ? story(choice.why) : null,
       ...(outcome === 'saved' ? [real('large'), again('')] : [again('large'), real('')])];
   }
 
   ringleader(incident) {
     const next = this.app.incidents[this.app.incidents.indexOf(incident) + 1];
-    return [this.heading('What Ringleader does', 'incidents', 'All incidents'), text(incident.ringleader),
+    return [this.heading('What Ringleader does', 'incidents', 'All incidents'), story(incident.ringleader),
       outcomeOf(this.app.session) === 'saved' ? html('p', { class: 'saved' }, html('b', {}, 'The real Raft has met the same fault. '), OUTCOMES.saved[1]) : null,
       next ? this.button('following', ['Next incident', html('small', {}, next.title)], () => this.app.openIncident(next.name), 'large')
         : this.button('levels', 'Break Raft yourself', () => this.app.open('levels'), 'large'),
@@ -317,25 +340,7 @@ function text(words) {
   return html('p', {}, ...explained(words));
 }
 
-/** Names a step of a lesson after its most important command. That is a timeout, if an election runs quietly before a command. */
-function stepInWords(lines) {
-  const acts = lines.filter((line) => !SHOWS_ONLY.includes(line.split(' ')[0]));
-  const election = acts[0]?.startsWith('nodes') ? undefined : acts.find((line) => line.startsWith('quiet timeout'));
-  const line = election || acts.find(isSeen) || acts[0];
-  return line ? inWords(line) : 'Look at the nodes and their logs';
-}
-
-function isSeen(line) {
-  return !PREPARES.includes(line.split(' ')[0]) && !SHOWS_ONLY.includes(line.split(' ')[0]);
-}
-
-/** The first sentence of a lesson, without the place in the paper. */
-function firstSentence(prose) {
-  const sentence = /^.*?\.(?= |$)/.exec(prose.replace(/ \((§|thesis|Figure)[^)]*\)/g, ''))[0].replace(/^[^:,]{1,40}: /, '');
-  return sentence[0].toUpperCase() + sentence.slice(1);
-}
-
-/** Of several nodes that believe to lead, the one with the highest term. */
-function leaderOf(state) {
-  return state.nodes.filter((node) => node.up && node.role === 'LEADER').sort((a, b) => b.term - a.term)[0];
+/** A text that the lecture view shows, too. */
+function story(words) {
+  return html('p', { class: 'story' }, ...explained(words));
 }

@@ -16,11 +16,16 @@ function outcomeOf(session) {
   if (!lines.includes(THEN) || !lines[lines.length - 1].startsWith('client ')) {
     return undefined;
   }
-  return answer.broken ? 'damaged' : answer.trace.some((line) => / answers the client/.test(line)) ? 'saved' : 'stuck';
+  return answer.broken || answer.lost ? 'damaged' : answer.trace.some((line) => / answers the client/.test(line)) ? 'saved' : 'stuck';
+}
+
+/** Says what an incident with the outcome "damaged" has destroyed. */
+function damageInWords({ broken, lost }) {
+  return broken ? broken.property + ': ' + broken.text + '.' : 'The entry ' + lost + ' was committed, but no node has it any more.';
 }
 
 /** The choice that the reader has taken; undefined if the reader did something else. */
 function choiceOf(incident, lines) {
-  const done = lines.slice(incident.begin.length, lines.indexOf(THEN)).join();
-  return incident.choices.find((choice) => choice.commands.join() === done);
+  const done = lines.slice(0, lines.indexOf(THEN)).join();
+  return incident.choices.find((choice) => [...incident.begin, ...choice.commands].join() === done);
 }

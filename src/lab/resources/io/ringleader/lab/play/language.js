@@ -40,6 +40,10 @@ const COMMANDS = {
 /** Commands that change nothing and only show something. */
 const SHOWS_ONLY = ['log', 'status', 'progress', 'in-flight'];
 
+function showsOnly(line) {
+  return SHOWS_ONLY.includes(line.split(' ')[0]);
+}
+
 /** What a line does, as a sentence for somebody who does not know the language. */
 function inWords(line) {
   const [command, ...words] = line.trim().split(/ +/);

@@ -69,9 +69,9 @@ class Lesson {
     this.commands.forEach((line, i) => {
       const next = this.commands[i + 1];
       const word = line.split(' ')[0];
-      acts ||= !PREPARES.includes(word) && !SHOWS_ONLY.includes(word);
+      acts ||= !PREPARES.includes(word) && !showsOnly(line);
       const endsBlock = next === undefined || this.blockOf[i + 1] !== this.blockOf[i];
-      if (endsBlock || acts && !SHOWS_ONLY.includes(next.split(' ')[0])) {
+      if (endsBlock || acts && !showsOnly(next)) {
         stops.push(i + 1);
         acts = false;
       }
@@ -88,6 +88,18 @@ class Lesson {
     return same;
   }
 
+  /** Where undo leads: to the previous stop, or back by one line if the reader has left the path. */
+  undone(session) {
+    const { at, lines } = session;
+    return this.followed(lines) < at ? at - 1 : this.stops.findLast((stop) => stop < at) ?? at;
+  }
+
+  /** Where redo leads: to the next stop, or ahead by one line if the later lines leave the path. */
+  redone(session) {
+    const followed = this.followed(session.steps.map((step) => step.line));
+    return this.stops.find((stop) => stop > session.at && stop <= followed) ?? session.at + 1;
+  }
+
   /** The commands up to the next stop. */
   next(at) {
     return this.commands.slice(at, this.stops.find((stop) => stop > at));
@@ -101,4 +113,22 @@ function readLessons(text) {
     lessons: title === 'More' ? lessons.filter((lesson) => !TITLES[lesson.name])
       : Object.keys(titles).map((name) => lessons.find((lesson) => lesson.name === name)).filter((lesson) => lesson),
   })).filter((chapter) => chapter.lessons.length > 0);
+}
+
+/** Names a step of a lesson after its most important command. That is a timeout, if an election runs quietly before a command. */
+function stepInWords(lines) {
+  const acts = lines.filter((line) => !showsOnly(line));
+  const election = acts[0]?.startsWith('nodes') ? undefined : acts.find((line) => line.startsWith('quiet timeout'));
+  const line = election || acts.find(isSeen) || acts[0];
+  return line ? inWords(line) : 'Look at the nodes and their logs';
+}
+
+function isSeen(line) {
+  return !PREPARES.includes(line.split(' ')[0]) && !showsOnly(line);
+}
+
+/** The first sentence of a lesson, without the place in the paper. */
+function firstSentence(prose) {
+  const sentence = /^.*?\.(?= |$)/.exec(prose.replace(/ \((§|thesis|Figure)[^)]*\)/g, ''))[0].replace(/^[^:,]{1,40}: /, '');
+  return sentence[0].toUpperCase() + sentence.slice(1);
 }

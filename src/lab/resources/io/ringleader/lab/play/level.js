@@ -1,5 +1,5 @@
 'use strict';
-/* "Break it": Raft without one of its rules. The reader wins when a property of Figure 3 is gone. */
+/* "Break it": Raft without one of its rules. The reader wins when the property that the level names is broken. */
 
 class Levels {
   constructor(text) {
@@ -43,10 +43,22 @@ class Levels {
   }
 }
 
-/** How many lines the reader needed to break a property. Lines that only show something do not count. */
+/** The property that the level names, if it is broken in this state. */
+function damageOf(level, state) {
+  return state.properties.find((property) => property.name === level.property && !property.holds);
+}
+
+/** How many lines the reader needed to win. Lines that only show something do not count. */
 function stepsToBreak(level, session) {
-  const end = session.steps.findIndex((step) => step.answer.broken) + 1;
-  return Math.max(1, session.lines.slice(level.begin.length, end).filter((line) => !SHOWS_ONLY.includes(line.split(' ')[0])).length);
+  const end = session.steps.findIndex((step) => damageOf(level, step.answer.state)) + 1;
+  return Math.max(1, session.lines.slice(level.begin.length, end).filter((line) => !showsOnly(line)).length);
+}
+
+/** Whether the reader is at the start of the level, or has since carried out only the commands of the hints. */
+function followsHints(level, lines) {
+  const path = [...level.begin, ...level.steps.flatMap((step) => step.commands)];
+  const done = lines.filter((line) => !showsOnly(line));
+  return done.length >= level.begin.length && done.every((line, i) => line === path[i]);
 }
 
 const SOLVED = 'ringleader.solved';

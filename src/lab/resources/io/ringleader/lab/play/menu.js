@@ -75,62 +75,30 @@ class Menu {
 }
 
 function menuOfNode(node, state) {
-  const n = node.id;
-  const { last } = node;
+  const items = actionsOfNode(node, state);
   if (!node.up) {
-    return { title: 'Node ' + n + ' is down', text: 'Its disk still has ' + last + ' entries, term ' + node.term + ' and its vote.',
-      items: [['Restart it', 'restart ' + n], ['Lose it with its disk', 'destroy ' + n]] };
+    return { title: 'Node ' + node.id + ' is down', text: 'Its disk still has ' + node.last + ' entries, term ' + node.term + ' and its vote.', items };
   }
-  const leads = node.role === 'LEADER';
-  const others = state.nodes.filter((other) => other.id !== n && other.up);
-  const isCut = state.cuts.some((cut) => cut.includes(n));
   return {
-    title: 'Node ' + n + ', ' + roleName(node.role) + ' in term ' + node.term,
-    text: explained('Its log ends at entry ' + last + '. It has committed ' + node.commit + ' and applied ' + node.applied + '.'),
-    items: [
-      ['Crash it', 'crash ' + n],
-      leads ? ['Write a value', 'propose ' + n + ' ' + nextValue(state)] : ['Its election timeout expires', 'timeout ' + n],
-      leads ? ['Send heartbeats', 'heartbeat ' + n] : null,
-      isCut ? ['Heal all links', 'heal'] : ['Cut all its links', 'isolate ' + n],
-      leads && others.length > 0 ? ['Hand over to node ' + others[0].id, 'transfer ' + n + ' ' + others[0].id] : null,
-      ['Read here', 'read ' + n],
-      node.applied > node.base.index ? ['Take a snapshot', 'snapshot ' + n] : null,
-      node.waitingWrites > 0 ? ['One write reaches the disk', 'disk ' + n + ' 1'] : ['Make its disk wait', 'disk ' + n + ' manual'],
-      node.waitingWrites > 0 ? ['All writes reach the disk', 'disk ' + n + ' auto'] : null,
-    ].filter((item) => item),
+    title: 'Node ' + node.id + ', ' + roleName(node.role) + ' in term ' + node.term,
+    text: explained('Its log ends at entry ' + node.last + '. It has committed ' + node.commit + ' and applied ' + node.applied + '.'),
+    items,
   };
 }
 
 function menuOfLink(a, b, state) {
-  const cuts = state.cuts.filter((cut) => cut.includes(a) && cut.includes(b));
-  const items = [...(cuts.length > 0 ? [['Heal it', 'heal ' + a + ' ' + b]] : []), ...(cuts.length < 2 ? [['Cut it', 'cut ' + a + ' ' + b]] : [])];
-  for (const [from, to] of [[a, b], [b, a]]) {
-    if (cuts.length === 0) {
-      items.push(['Cut only from ' + from + ' to ' + to, 'cut ' + from + ' ' + to + ' one-way']);
-    }
-    if (state.messages.some((message) => message.from === from && message.to === to)) {
-      items.push(['Deliver all from ' + from + ' to ' + to, 'deliver ' + from + ' ' + to], ['Lose all from ' + from + ' to ' + to, 'drop ' + from + ' ' + to]);
-    }
-  }
+  const cuts = cutsBetween(a, b, state);
   return { title: 'The link between nodes ' + a + ' and ' + b,
     text: cuts.length === 2 ? 'The link is cut. Messages between these nodes are lost.'
       : cuts.length === 1 ? 'Messages from node ' + cuts[0][0] + ' to node ' + cuts[0][1] + ' are lost. In the other direction, they arrive.'
-        : 'If you cut it, its messages are lost.', items };
+        : 'If you cut it, its messages are lost.',
+    items: actionsOfLink(a, b, state) };
 }
 
 function menuOfMessage(message, state) {
-  const name = nameOf(message, state.messages);
   return {
     title: message.type + ' from ' + message.from + ' to ' + message.to,
     text: [...explained(sentenceOf(message)), html('code', {}, message.text)],
-    items: [['Deliver it', 'deliver ' + name], ['Lose it', 'drop ' + name], ['Send it twice', 'duplicate ' + name]],
+    items: actionsOfMessage(message, state),
   };
-}
-
-/** The value after the newest ones in the logs: a, b, ..., z, a2, b2, ... */
-function nextValue(state) {
-  const numbers = state.nodes.flatMap((node) => node.log).map((entry) => /^([a-z])(\d*)$/.exec(entry.text))
-    .filter((value) => value).map(([, letter, round]) => 26 * (Number(round || 1) - 1) + letter.charCodeAt(0) - 97);
-  const next = Math.max(-1, ...numbers) + 1;
-  return String.fromCharCode(97 + next % 26) + (next < 26 ? '' : Math.floor(next / 26) + 1);
 }

@@ -11,7 +11,9 @@ const LOG_CELL_PIXELS = 48;
 const BARE_CELL_PIXELS = 19;
 const LISTS = ['lessons', 'levels', 'incidents'];
 /** The large buttons of the guide that go on with the cluster in the picture. The lecture view offers only these. */
-const LEADS = ['new', 'crash', 'restart', 'write', 'next', 'back', 'go-on'];
+const LEADS = ['new', 'crash', 'restart', 'write', 'next', 'back', 'go-on', 'again', 'ringleader'];
+/** The parts of the guide that the lecture view shows. */
+const STAGE_TEXTS = '.changes > *, .goal, .other, .broken, .saved, .story';
 const IS_EMBEDDED = window.parent !== window;
 
 function element(id) {
@@ -20,19 +22,13 @@ function element(id) {
 
 /** An entry shows its term and its value. */
 class LogOfNode extends Replica {
-  /** @param others a node that is down does not know what is committed, so its log shows what the other nodes know */
-  constructor(node, others) {
+  constructor(node) {
     super();
-    Object.assign(this, { term: node.term, commit: node.commit, applied: node.applied, snapshot: node.base.index });
+    Object.assign(this, { term: node.term, commit: node.filled, applied: node.applied, snapshot: node.base.index });
     node.log.forEach((entry) => this.append(entry.index, entry.index, entry.term));
     this.last = node.last;
     this.durable = node.durable;
     this.entries = new Map(node.log.map((entry) => [entry.index, entry]));
-    if (!node.up) {
-      this.commit = Math.max(0, ...others.flatMap((other) => other.log)
-        .filter((entry) => entry.index <= Math.max(...others.map((other) => other.commit)) && this.termAt(entry.index) === entry.term)
-        .map((entry) => entry.index));
-    }
   }
 
   valueAt(index) {
@@ -57,7 +53,7 @@ class App {
     this.chapters = readLessons(element('lessons').textContent);
     this.levels = new Levels(element('levels').textContent);
     this.incidents = JSON.parse(element('incidents').textContent);
-    this.ownLines = BEGIN; // of the reader's own cluster, which waits while a lesson, a level or an incident is open
+    this.ownSession = null; // the reader's own cluster, which waits while a lesson, a level or an incident is open
     this.calm = matchMedia('(prefers-reduced-motion: reduce)');
     this.session = new Session(engine, '');
     this.clock = new Clock(this);
@@ -93,8 +89,9 @@ class App {
   leaveFor(kind, name) {
     this.clock.forget();
     this.clock.plays = false;
+    this.showError('');
     if (this.kind === 'free') {
-      this.ownLines = this.session.lines;
+      this.ownSession = this.session;
     }
     Object.assign(this, { kind, name, difference: null, stepsToBeat: name === this.name ? this.stepsToBeat : 0 });
   }
@@ -112,22 +109,35 @@ class App {
         return !error;
       });
     }
-    element('error').textContent = error || '';
+    this.showError(error);
     this.draw(0);
     this.showGuide();
   }
 
+  /** Goes to the start of a level or an incident. Redo still works, unless the reader has replaced lines of the start. */
+  beginAgain(start) {
+    if (this.session.beginsWith(start)) {
+      this.goTo(start.length);
+    } else {
+      this.begin(this.kind, this.name, start);
+    }
+  }
+
   /** Opens a list, or the reader's own cluster. */
   open(kind) {
-    if (kind !== 'free') {
-      this.leaveFor(kind, '');
-      this.draw(0);
-      this.showGuide();
-    } else if (this.kind === 'free' || this.ownLines === BEGIN) {
-      this.openFree();
-    } else {
-      this.begin('free', '', this.ownLines);
+    if (kind === this.kind) {
+      return;
     }
+    if (kind === 'free' && !this.ownSession) {
+      this.openFree();
+      return;
+    }
+    this.leaveFor(kind, '');
+    if (kind === 'free') {
+      this.session = this.ownSession;
+    }
+    this.draw(0);
+    this.showGuide();
   }
 
   /** A new cluster, in which time passes. */
@@ -210,10 +220,13 @@ class App {
   act(line) {
     this.clock.forget();
     if (line === 'stabilize' && this.session.state.messages.length > 0) {
+      this.showError('');
       this.clock.carryOut([line]);
       return this.session.answer;
     }
-    return this.run(line, this.clock.speed);
+    const answer = this.run(line, this.clock.speed);
+    this.showError(answer.error);
+    return answer;
   }
 
   actAndPlay(line) {
@@ -229,12 +242,12 @@ class App {
 
   carryOut(lines, skips) {
     this.clock.plays = false;
+    this.showError('');
     this.clock.carryOut(lines, skips);
   }
 
   run(line, millis) {
     const answer = this.session.run(line);
-    element('error').textContent = answer.error || '';
     if (!answer.error) {
       this.show(answer, this.calm.matches ? 0 : millis);
     }
@@ -245,8 +258,25 @@ class App {
     this.clock.forget();
     this.clock.plays = false;
     this.session.goTo(at);
+    this.showError('');
     this.draw(0);
     this.prepare();
+  }
+
+  /** After how many lines undo leaves the reader. */
+  get undone() {
+    return this.kind === 'lesson' ? this.lesson.undone(this.session) : Math.max(0, this.session.at - 1);
+  }
+
+  undo() {
+    if (this.kind === 'lesson') {
+      this.clock.finish(); // undo takes back the step that is under way
+    }
+    this.goTo(this.undone);
+  }
+
+  redo() {
+    this.goTo(this.kind === 'lesson' ? this.lesson.redone(this.session) : this.session.at + 1);
   }
 
   /** After undo, the engine carries out the lines again. It pauses after some milliseconds, so that the page never stands still. */
@@ -264,17 +294,12 @@ class App {
     }, PREPARE_MILLIS);
   }
 
-  /** What happens next if nobody interferes: messages arrive, or a node notices that its time has come. */
-  nextEvent() {
-    const { state } = this.session;
-    if (state.messages.length > 0) {
-      return 'deliver';
-    }
-    const first = state.nodes.filter((node) => node.up && node.timeoutMillis > 0).sort((a, b) => a.timeoutMillis - b.timeoutMillis)[0];
-    return first ? (first.role === 'LEADER' ? 'heartbeat ' : 'timeout ') + first.id : '';
-  }
-
   // ---- what is shown
+
+  /** An error stays until the reader does something else, even while time passes. */
+  showError(text = '') {
+    document.querySelectorAll('.error').forEach((place) => put(place, 'text', text));
+  }
 
   /** First the messages arrive, and then the nodes change and send others. */
   show(answer, millis) {
@@ -296,11 +321,12 @@ class App {
     this.guide.show();
     this.drawNews(session);
     this.drawTransport(session);
+    this.drawOptions();
     this.drawLogs(session.state);
     this.cluster.show(session.state, millis);
     this.drawProperties(session);
     this.script.show(session);
-    const isOver = Boolean(session.answer.broken || outcomeOf(session));
+    const isOver = Boolean(this.kind === 'level' ? damageOf(this.level, session.state) : session.answer.broken || outcomeOf(session));
     if (isOver && !this.wasOver) {
       this.showGuide();
     }
@@ -312,10 +338,10 @@ class App {
   drawLogs(state) {
     const picture = element('logs');
     const width = Math.min((picture.clientWidth || 600) / this.cluster.zoom, 460); // a wider picture is enlarged
-    const drawn = width + JSON.stringify(state.nodes.map((node) => [node.id, node.up, node.commit, node.durable, node.base, node.log]));
+    const drawn = width + JSON.stringify(state.nodes.map((node) => [node.id, node.up, node.filled, node.durable, node.base, node.log]));
     if (drawn !== this.drawnLogs) {
       this.drawnLogs = drawn;
-      const shown = state.nodes.map((node) => ({ node: node.id, replica: new LogOfNode(node, state.nodes), up: node.up }));
+      const shown = state.nodes.map((node) => ({ node: node.id, replica: new LogOfNode(node), up: node.up }));
       const fitting = (pixels) => Math.floor((width - LOG_MARGIN) / pixels);
       // Without values, the cells become narrower, so that long logs are shown from their beginning.
       const wanted = shown.some(({ replica }) => replica.hasValues) ? 0 : Math.max(0, ...state.nodes.map((node) => node.last));
@@ -335,13 +361,25 @@ class App {
 
   drawNews(session) {
     // The lecture view has no guide, so its most important sentences stand above the picture.
-    const guided = this.isStage ? [...this.guide.box.querySelectorAll('.changes > *, .goal, .broken, .saved')].map((part) => part.textContent) : [];
-    const lines = guided.length > 0 ? [guided[0], guided.slice(1, 4).join(' ')] : newsOf(session);
+    const guided = this.isStage ? [...this.guide.box.querySelectorAll(STAGE_TEXTS)].map((part) => part.textContent) : [];
+    const isStory = this.isStage && Boolean(this.guide.box.querySelector('.story'));
+    const lines = isStory ? guided : guided.length > 0 ? [guided[0], guided.slice(1, 4).join(' ')] : newsOf(session);
     const text = lines.join('\n');
     element('news').classList.toggle('broken', this.isStage && Boolean(this.guide.box.querySelector('.broken')));
+    element('news').classList.toggle('long', isStory);
     if (text !== this.drawnNews) {
       this.drawnNews = text;
       element('news').replaceChildren(...lines.map((line) => html('p', {}, line)));
+    }
+  }
+
+  /** The lecture view has no guide, so the choices of an incident stand among its controls. */
+  drawOptions() {
+    const choices = this.isStage ? [...this.guide.box.querySelectorAll('[data-work^=choice]')] : [];
+    const drawn = choices.map((choice) => choice.textContent).join();
+    if (drawn !== this.drawnOptions) {
+      this.drawnOptions = drawn;
+      element('options').replaceChildren(...choices.map((choice) => html('button', { 'data-option': choice.dataset.work }, choice.textContent)));
     }
   }
 
@@ -352,11 +390,11 @@ class App {
     const { large } = this.guide;
     element('lead').hidden = !this.isStage || !LEADS.includes(large?.dataset.work);
     put(element('lead'), 'text', large ? large.firstChild.textContent : '');
-    const next = this.nextEvent();
+    const next = nextEvent(session.state);
     put(element('step-what'), 'text', next === 'deliver' ? 'deliver' : next.startsWith('h') ? 'heartbeat' : next);
     element('step').disabled = !next;
     element('write').disabled = !leaderOf(session.state);
-    element('undo').disabled = session.at === 0;
+    element('undo').disabled = this.undone === session.at && !this.clock.isBusy;
     element('redo').disabled = session.at === session.steps.length;
     document.querySelectorAll('nav [data-open]').forEach((button) => {
       const isOpen = { lesson: 'lessons', level: 'levels', real: 'levels', incident: 'incidents', ringleader: 'incidents' }[this.kind] || this.kind;
@@ -387,12 +425,13 @@ class App {
   listen() {
     const buttons = {
       play: () => this.clock.toggle(), step: () => this.step(), write: () => this.write(),
-      undo: () => this.goTo(this.session.at - 1), redo: () => this.goTo(this.session.at + 1),
+      undo: () => this.undo(), redo: () => this.redo(),
       'help-open': () => element('help').showModal(),
       lead: () => this.guide.large?.click(), enlarge: () => this.setStage(true), shrink: () => this.setStage(false),
+      options: (click) => this.guide.works.get(click.target.dataset.option)?.(),
       'copy-script': () => copy(element('copy-script'), this.session.script('Write here what this script shows.')),
-      'copy-address': () => copy(element('copy-address'), linkTo(this.writeAddress())),
-      'copy-embed': () => copy(element('copy-embed'), embedCode(this.writeAddress())),
+      'copy-address': () => copyLink(element('copy-address'), linkTo(this.writeAddress())),
+      'copy-embed': () => copyLink(element('copy-embed'), embedCode(this.writeAddress())),
     };
     Object.entries(buttons).forEach(([id, work]) => element(id).addEventListener('click', work));
     document.querySelectorAll('nav [data-open]').forEach((button) => button.addEventListener('click', () => this.open(button.dataset.open)));
@@ -418,17 +457,20 @@ class App {
   }
 
   onKey(key) {
-    if (document.querySelector('dialog[open]') || key.ctrlKey || key.metaKey || key.altKey || key.target.matches('input, select')) {
+    if (document.querySelector('dialog[open]') || key.ctrlKey || key.metaKey || key.altKey) {
       return;
     }
-    if (LISTS.includes(this.kind) && key.key !== '?') {
+    if (key.key === 'Escape' && !element('shrink').hidden) {
+      this.setStage(false);
+    }
+    if (key.target.matches('input, select') || LISTS.includes(this.kind) && key.key !== '?') {
       return;
     }
     const isButton = key.target.matches('button, summary');
     const work = {
       n: () => (this.isStage && element('lead').hidden ? null : this.guide.large?.click()), f: () => this.setStage(!this.isStage),
-      s: () => this.step(), w: () => this.write(), u: () => this.goTo(this.session.at - 1),
-      r: () => this.goTo(this.session.at + 1), '/': () => element('line').focus(), '?': () => element('help').showModal(),
+      s: () => this.step(), w: () => this.write(), u: () => this.undo(),
+      r: () => this.redo(), '/': () => element('line').focus(), '?': () => element('help').showModal(),
       ' ': isButton ? undefined : () => this.clock.toggle(),
     }[key.key];
     if (work) {
@@ -438,7 +480,7 @@ class App {
   }
 
   step() {
-    const next = this.nextEvent();
+    const next = nextEvent(this.session.state);
     if (next) {
       this.clock.plays = false;
       this.act(next);
@@ -467,35 +509,6 @@ class App {
       }
     }
   }
-}
-
-/** The most important of the things that a node does comes first. */
-const NEWS = [/^\d+ (stops|is leader|answers)|^the client/, /^\d+ (is (pre-)?candidate|refuses|serves|cannot|does not|restores|was removed)/, /^\d+ (applies|is )/];
-
-/** What happened last, without the messages, which are in the picture. */
-function newsOf(session) {
-  for (let at = session.at; at > Math.max(0, session.at - 30); at--) {
-    const { line, answer } = session.steps[at - 1];
-    const told = NEWS.map((what) => answer.trace.filter((each) => what.test(each))).find((each) => each.length > 0);
-    if (told) {
-      return told.slice(-2).map((each) => (each.startsWith('the') ? 'T' + each.slice(1) : 'Node ' + inPlainWords(each)));
-    }
-    if (!/^(quiet |time|tick|deliver|pass|stabilize|heartbeat)/.test(line) && isSeen(line)) {
-      return [inWords(line)];
-    }
-  }
-  return [];
-}
-
-/** "1 applies 2@1 3@1" becomes "1 applies entries 2 and 3". */
-function inPlainWords(told) {
-  const line = told.replace(/: won the election of term \d+$/, ''); // "is leader in term 1" says the same
-  const entries = / applies (.*)/.exec(line);
-  if (!entries) {
-    return line;
-  }
-  const indexes = entries[1].split(' ').map((entry) => parseInt(entry, 10));
-  return line.slice(0, entries.index) + ' applies ' + entriesInWords(indexes[0], indexes[indexes.length - 1]);
 }
 
 function drawHelp() {

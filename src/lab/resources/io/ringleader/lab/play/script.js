@@ -91,7 +91,6 @@ class ScriptPanel {
     const line = this.input.value.trim();
     if (line) {
       const answer = this.app.act(line);
-      element('error').textContent = answer.error || '';
       this.input.setAttribute('aria-invalid', String(Boolean(answer.error)));
       if (!answer.error) {
         this.input.value = '';

@@ -33,6 +33,16 @@ class Session {
     return this.steps.slice(0, this.at).map((step) => step.line);
   }
 
+  /** Whether the session begins with these lines. Lines that the reader has undone count, too. */
+  beginsWith(lines) {
+    return lines.every((line, i) => this.steps[i]?.line === line);
+  }
+
+  /** Whether the reader has carried out exactly these lines. */
+  isAfter(lines) {
+    return this.at === lines.length && this.beginsWith(lines);
+  }
+
   /** Carries out a line. If the answer has an error, nothing has changed. */
   run(line) {
     this.catchUp();

@@ -4,6 +4,8 @@
 /** The page shows only the picture and the controls if its address has this query. */
 const STAGE_QUERY = '?stage';
 
+const IS_FILE = location.protocol === 'file:';
+
 /** The address at which this page was opened, with another query and fragment. */
 function linkTo(fragment, query = '') {
   return location.href.replace(/[?#].*/, '') + query + fragment;
@@ -29,6 +31,12 @@ function stepsInWords(steps) {
 
 function embedCode(fragment) {
   return html('iframe', { src: linkTo(fragment, STAGE_QUERY), title: 'Play with Raft', width: '100%', height: 640 }).outerHTML;
+}
+
+/** Copies a text that links to this page, and warns if the link works only on this computer. */
+function copyLink(button, text) {
+  element('only-here').hidden = !IS_FILE;
+  copy(button, text);
 }
 
 /** Copies the text, and says in the button whether that has worked. */

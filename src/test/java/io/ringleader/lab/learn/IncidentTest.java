@@ -69,7 +69,7 @@ class IncidentTest {
         assertThat(answers.subList(0, before.size())).noneMatch(answer -> answer.containsKey("error"));
         assertThat(answers).noneMatch(answer -> answer.containsKey("failed"));
         Map<?, ?> last = answers.get(answers.size() - 1);
-        if (last.containsKey("broken")) {
+        if (last.containsKey("broken") || last.containsKey("lost")) {
             return "damaged";
         }
         return last.get("trace").toString().contains(" answers the client") ? "saved" : "stuck";
