@@ -2,7 +2,7 @@
 # Installs programs that tests need, unless they are there: all of them, or those that you name. Installing needs root and apt-get.
 #   src/lab/bin/install.sh memcached chromium
 set -euo pipefail
-(($#)) || set -- memcached promtool chromium ip pymemcache python-memcached php dalli lintian cc haproxy openssl telnet
+(($#)) || set -- memcached promtool chromium node ip pymemcache python-memcached php dalli lintian cc haproxy openssl telnet
 
 has() { command -v "$@" >/dev/null; }
 packages=()
@@ -11,6 +11,7 @@ for name; do
         memcached) [[ -n ${MEMCACHED:-} ]] || has memcached || packages+=(memcached) ;;
         promtool) has promtool || packages+=(prometheus) ;;
         chromium) [[ -n ${CHROMIUM:-} ]] || has chromium chromium-browser google-chrome || packages+=(chromium fonts-dejavu-core) ;;
+        node) has node || packages+=(nodejs) ;;
         ip) has ip || packages+=(iproute2) ;;
         pymemcache) /usr/bin/python3 -c 'import pymemcache' 2>/dev/null || packages+=(python3-pymemcache) ;;
         python-memcached) /usr/bin/python3 -c 'import memcache' 2>/dev/null || packages+=(python3-memcache) ;;

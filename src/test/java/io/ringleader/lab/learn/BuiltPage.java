@@ -14,16 +14,23 @@ final class BuiltPage {
 
     private BuiltPage() {}
 
-    /** Starts a browser. Skips the test if there is no browser, or if the page is missing or older than the sources. */
-    static Chromium startBrowser() throws IOException, InterruptedException {
+    /** Starts a browser with a profile for this class of tests, because classes run side by side. Skips the test if there is no browser. */
+    static Chromium startBrowser(Class<?> tests) throws IOException, InterruptedException {
         Optional<Path> program = Chromium.program();
         Assumptions.assumeTrue(program.isPresent(), Chromium.MISSING);
+        assumeThatItIsNew();
+        return Chromium.start(
+                program.get(),
+                Path.of("target", "chromium-" + tests.getSimpleName()).toAbsolutePath());
+    }
+
+    /** Skips the test if the page is missing or older than the sources. */
+    static void assumeThatItIsNew() throws IOException {
         if (!isNew()) {
             String reason = FILE + " is missing or older than the sources. \"make play\" builds it.";
             System.out.println("SKIPPED: no test opens the page to play with Raft. " + reason);
             Assumptions.abort(reason);
         }
-        return Chromium.start(program.get(), Path.of("target", "chromium").toAbsolutePath());
     }
 
     private static boolean isNew() throws IOException {

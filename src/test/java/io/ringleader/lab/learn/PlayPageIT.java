@@ -3,7 +3,6 @@ package io.ringleader.lab.learn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ringleader.lab.browser.Chromium;
 import io.ringleader.lab.script.Script;
 import io.ringleader.lab.script.ScriptCommands;
 import java.net.InetAddress;
@@ -12,45 +11,14 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Opens the page of {@code make play} in a browser, plays lessons and levels, and types lines. */
 @Tag("long")
-class PlayPageIT {
+class PlayPageIT extends PlayReader {
     private static final String TWO_LEADERS_SOLVED =
             "#level/two-leaders/nodes+3;start+1+2+3;cut+1+3;timeout+1;timeout+3;stabilize";
-
-    private static Chromium browser;
-
-    @BeforeAll
-    static void startTheBrowser() throws Exception {
-        browser = BuiltPage.startBrowser();
-        browser.still();
-    }
-
-    @AfterAll
-    static void endTheBrowser() {
-        if (browser != null) {
-            browser.close();
-        }
-    }
-
-    @BeforeEach
-    void openAnEmptyPage() throws Exception {
-        // The browser would not load the page again if only the part of the address after the # is new.
-        browser.open(URI.create("about:blank"));
-    }
-
-    @AfterEach
-    void thePageLoadsNothingFromTheNetwork() {
-        assertThat(browser.requests()).as("addresses asked for").isEmpty();
-        assertThat(browser.complaints()).as("errors of the page").isEmpty();
-    }
 
     @Test
     void theFirstButtonCrashesTheLeader() throws Exception {
@@ -137,6 +105,10 @@ class PlayPageIT {
 
             assertThat(text("#guide")).contains("Your goal", "needed 4 steps");
             assertThat(all("#lines code")).containsExactly("nodes 3", "start 1 2 3");
+            click("#copy-address");
+            assertThat(has("#only-here[hidden]"))
+                    .as("no warning about the link")
+                    .isTrue();
         } finally {
             server.stop(0);
             browser.requests().removeIf(address -> address.endsWith("/favicon.ico"));
@@ -194,7 +166,6 @@ class PlayPageIT {
                     .some(b => a.left < b.right && b.left < a.right && a.top + 2 < b.bottom && b.top < a.bottom - 2);
                 }).map(label => label.textContent)""");
         List<String> indexes = all("#logs .index");
-        browser.size(1440, 900, false);
 
         assertThat(covered).as("labels under nodes").isEqualTo(List.of());
         assertThat(indexes).hasSize(12).startsWith("1");
@@ -207,7 +178,6 @@ class PlayPageIT {
         Object visible = browser.evaluate("""
                 [...document.querySelectorAll('#logs .of-row')]
                   .filter(row => row.textContent.startsWith('node') && row.getBoundingClientRect().bottom < innerHeight).length""");
-        browser.size(1440, 900, false);
 
         assertThat(visible).isEqualTo(7.0);
     }
@@ -328,63 +298,6 @@ class PlayPageIT {
                     .isEqualTo(true);
             openAnEmptyPage();
         }
-        browser.size(1440, 900, false);
-    }
-
-    // ---- what a reader does and sees
-
-    private static void open(String fragment) throws InterruptedException {
-        browser.open(URI.create(BuiltPage.FILE.toUri() + fragment));
-    }
-
-    /** Carries out the next step of a lesson, and does not wait until all its messages have been shown. */
-    private static void next() throws InterruptedException {
-        browser.press("n");
-        browser.evaluate("app.clock.finish()");
-        browser.drawn();
-    }
-
-    private static void playToTheEnd() throws InterruptedException {
-        while (has("[data-work=next]")) {
-            next();
-        }
-    }
-
-    /** Types a line, and does not wait until all its messages have been shown. */
-    private static void type(String line) throws InterruptedException {
-        browser.evaluate("document.getElementById('line').focus()");
-        browser.evaluate("document.getElementById('line').value = " + quoted(line));
-        browser.evaluate("document.getElementById('prompt').requestSubmit(), app.clock.finish()");
-        browser.drawn();
-    }
-
-    private static String quoted(String text) {
-        return "'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'";
-    }
-
-    private static void click(String selector) throws InterruptedException {
-        browser.evaluate("document.querySelector(" + quoted(selector) + ").click()");
-        browser.drawn();
-    }
-
-    /** Presses a button of the guide, and does not wait until all its messages have been shown. */
-    private static void choose(String work) throws InterruptedException {
-        click("[data-work='" + work + "']");
-        browser.evaluate("app.clock.finish()");
-    }
-
-    private static boolean has(String selector) throws InterruptedException {
-        return (Boolean) browser.evaluate("document.querySelector(" + quoted(selector) + ") !== null");
-    }
-
-    private static String text(String selector) throws InterruptedException {
-        return (String) browser.evaluate("document.querySelector(" + quoted(selector) + ").textContent");
-    }
-
-    private static List<String> all(String selector) throws InterruptedException {
-        List<?> texts = (List<?>) browser.evaluate(
-                "[...document.querySelectorAll(" + quoted(selector) + ")].map(each => each.textContent)");
-        return texts.stream().map(Object::toString).toList();
     }
 
     private static List<String> commandsOf(String script) throws Exception {

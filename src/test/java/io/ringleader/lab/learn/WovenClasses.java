@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Loads all classes a second time, with the woven mutants. The running tests keep their own classes, so a chosen
@@ -43,12 +44,18 @@ final class WovenClasses implements AutoCloseable {
 
     /** Sends the lines to a new session of the page, and returns its answers. */
     List<Map<?, ?>> play(String variant, List<String> lines) throws ReflectiveOperationException {
+        return answers(variant, lines).stream()
+                .<Map<?, ?>>map(answer -> (Map<?, ?>) JsonReader.parse(answer))
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /** Like {@link #play}, but returns the answers as JSON. */
+    List<String> answers(String variant, List<String> lines) throws ReflectiveOperationException {
         Class<?> type = find("io.ringleader.lab.learn.PlaySession");
         Object session = type.getConstructor(String.class).newInstance(variant);
-        List<Map<?, ?>> answers = new ArrayList<>();
+        List<String> answers = new ArrayList<>();
         for (String line : lines) {
-            answers.add((Map<?, ?>) JsonReader.parse(
-                    (String) type.getMethod("run", String.class).invoke(session, line)));
+            answers.add((String) type.getMethod("run", String.class).invoke(session, line));
         }
         return answers;
     }

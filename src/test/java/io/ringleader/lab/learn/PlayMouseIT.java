@@ -1,0 +1,213 @@
+package io.ringleader.lab.learn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Uses the menus and buttons of the page as a newcomer does, and checks that the page tells the truth and destroys nothing. */
+@Tag("long")
+class PlayMouseIT extends PlayReader {
+    private static final String ELECTED = "nodes+3;start+1+2+3;timeout+1;stabilize";
+
+    @Test
+    void theRealRaftDoesNotFillTheLostEntryOfFigure8() throws Exception {
+        open("#level/figure-8/");
+        browser.evaluate("app.carryOut(app.level.steps.flatMap(step => step.commands)), app.clock.finish()");
+
+        choose("real");
+
+        assertThat(all("#logs .entry.down")).hasSize(3);
+        assertThat(all("#logs .entry.down.committed")).containsExactly("1");
+    }
+
+    @Test
+    void theDeadLeaderDoesNotFillTheEntryThatOnlyItHas() throws Exception {
+        open("#lesson/lost-leader/");
+        while (!text("#guide .changes b").startsWith("Step 14 ")) {
+            next();
+        }
+
+        assertThat(all("#logs .entry.down:not(.committed)")).containsExactly("1 c");
+    }
+
+    @Test
+    void aWriteCommitsAfterASnapshotThatWasTakenAtOnce() throws Exception {
+        open("#free//" + ELECTED + ";crash+1;timeout+2;stabilize");
+        click("#write");
+        inMenuOf(2, "snapshot 2");
+
+        click("#step");
+        click("#step");
+
+        assertThat(text("#error")).isEmpty();
+        assertThat(all("#logs .entry.committed")).contains("2 a");
+    }
+
+    @Test
+    void anIncidentSaysThatDataIsLostIfNoLogHasTheWrite() throws Exception {
+        open("#incident/acknowledged-and-forgotten/");
+        inMenuOf(1, "isolate 1");
+
+        choose("go-on");
+
+        assertThat(text("#logs")).doesNotContain("paid");
+        assertThat(text("#guide .broken")).startsWith("Data is lost").contains("paid");
+    }
+
+    @Test
+    void leadersOfTwoTermsDoNotWinTheLevelOfTwoHalves() throws Exception {
+        open("#level/two-halves/nodes+2;start+1+2;timeout+1;drop;heartbeat+1;deliver+1+2+Heartbeat;drop");
+
+        inMenuOf(2, "timeout 2");
+
+        assertThat(all("#picture .role")).containsExactly("leader", "leader");
+        assertThat(text("#guide")).doesNotContain("You broke it").contains("Election Safety, which still holds");
+    }
+
+    @Test
+    void aTieNamesOnlyTheNodeThatMissesAMessage() throws Exception {
+        open("#lesson/split-vote/");
+
+        choose("next");
+        choose("next");
+
+        assertThat(text("#guide .changes b")).startsWith("Step 3 ");
+        assertThat(all("#guide .changes p"))
+                .filteredOn(line -> line.contains("receive"))
+                .singleElement()
+                .asString()
+                .startsWith("Node 4 ");
+    }
+
+    @Test
+    void theTabPlayKeepsTheClusterThatItShows() throws Exception {
+        open("#free//nodes+5;start+1+2+3");
+
+        click("[data-open=free]");
+
+        assertThat(all("#lines code")).containsExactly("nodes 5", "start 1 2 3");
+    }
+
+    @Test
+    void aLevelBeginsAgainAtItsStartAndItsHintsWork() throws Exception {
+        open("#level/the-wrong-leader/");
+        click("#undo");
+        inMenuOf(2, "crash 2");
+        inMenuOf(3, "crash 3");
+        for (int hint = 0; hint < 4; hint++) {
+            choose("hint");
+        }
+        assertThat(text("#guide")).contains("The hints need the start of the level");
+
+        choose("again");
+
+        assertThat(text("#guide")).doesNotContain("The hints need");
+        choose("do 0");
+        choose("do 1");
+        assertThat(text("#guide h2")).isEqualTo("You broke it");
+    }
+
+    @Test
+    void undoGoesBackOneStepOfALesson() throws Exception {
+        open("#lesson/split-vote/");
+        choose("next");
+        String second = text("#guide");
+        choose("next");
+
+        click("#undo");
+
+        assertThat(text("#guide")).isEqualTo(second);
+    }
+
+    @Test
+    void aButtonOfTheGuideKeepsItsClickWhileTheClusterChanges() throws Exception {
+        open("#lesson/split-vote/");
+        List<?> corner = (List<?>) browser.evaluate(
+                "(({ x, y }) => [x + 8, y + 8])(element('guide').querySelector('.quiet').getBoundingClientRect())");
+
+        browser.mouseDown((Double) corner.get(0), (Double) corner.get(1));
+        browser.evaluate("app.next(), app.clock.finish()");
+        browser.mouseUp((Double) corner.get(0), (Double) corner.get(1));
+
+        assertThat(text("#guide h2")).isEqualTo("Lessons");
+    }
+
+    @Test
+    void escapeLeavesTheLectureView() throws Exception {
+        open("#lesson/election/");
+        click("#enlarge");
+        assertThat(isShown("#guide")).isFalse();
+
+        browser.press("Escape");
+
+        assertThat(isShown("#guide")).isTrue();
+    }
+
+    @Test
+    void theLectureViewShowsAnErrorEvenWhileTimePasses() throws Exception {
+        open("?stage#free//" + ELECTED + ";crash+7");
+
+        browser.evaluate("app.clock.pass()");
+
+        assertThat(browser.evaluate("document.body.innerText")).asString().contains("There is no node 7");
+    }
+
+    @Test
+    void theLectureViewTellsAnIncidentAndOffersItsChoices() throws Exception {
+        open("?stage#incident/the-disk-that-hangs/");
+        assertThat(text("#news")).contains("RobustIRC", "All writes timed out", "In this model");
+
+        click("[data-option='choice 2']");
+        browser.evaluate("app.clock.finish()");
+
+        assertThat(text("#news")).contains("You saved it", "no promise is broken");
+    }
+
+    /** The page lays itself out in a frame as in a window of the same size. The code for an embed has a height of 640. */
+    @ParameterizedTest
+    @CsvSource({
+        "720, lesson/figure-7",
+        "720, lesson/split-vote",
+        "720, incident/acknowledged-and-forgotten",
+        "360, level/figure-8"
+    })
+    void anEmbedShowsAllButtonsWithoutScrolling(int width, String opened) throws Exception {
+        browser.size(width, 640, false);
+        open("?stage#" + opened + "/");
+
+        assertThat(browser.evaluate("""
+                [...document.querySelectorAll('.transport button')].filter(button => button.checkVisibility())
+                  .filter(button => button.getBoundingClientRect().bottom > innerHeight).map(button => button.textContent)""")).isEqualTo(List.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"390, true", "720, false"})
+    void aNarrowWindowShowsTheChoicesOfAnIncidentWithoutScrollingInsideABox(int width, boolean isPhone)
+            throws Exception {
+        browser.size(width, 720, isPhone);
+        open("#incident/acknowledged-and-forgotten/");
+
+        assertThat(browser.evaluate("element('guide').scrollHeight - element('guide').clientHeight"))
+                .isEqualTo(0.0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#copy-address", "#copy-embed"})
+    void aLinkFromAFileComesWithAWarning(String button) throws Exception {
+        open("#free//" + ELECTED);
+        assertThat(isShown("#only-here")).isFalse();
+
+        click(button);
+
+        assertThat(browser.evaluate("document.body.innerText")).asString().contains("Others cannot open this link");
+    }
+
+    private static boolean isShown(String selector) throws InterruptedException {
+        return (Boolean) browser.evaluate("document.querySelector(" + quoted(selector) + ").checkVisibility()");
+    }
+}
