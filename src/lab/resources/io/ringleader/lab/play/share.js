@@ -36,6 +36,7 @@ function embedCode(fragment) {
 /** Copies a text that links to this page, and warns if the link works only on this computer. */
 function copyLink(button, text) {
   element('only-here').hidden = !IS_FILE;
+  element('only-here').scrollIntoView({ block: 'nearest' });
   copy(button, text);
 }
 

@@ -199,12 +199,16 @@ class PlayMouseIT extends PlayReader {
     @ParameterizedTest
     @ValueSource(strings = {"#copy-address", "#copy-embed"})
     void aLinkFromAFileComesWithAWarning(String button) throws Exception {
+        browser.size(1440, 600, false);
         open("#free//" + ELECTED);
         assertThat(isShown("#only-here")).isFalse();
 
         click(button);
 
         assertThat(browser.evaluate("document.body.innerText")).asString().contains("Others cannot open this link");
+        assertThat((Double) browser.evaluate("element('only-here').getBoundingClientRect().bottom - innerHeight"))
+                .as("pixels of the warning below the window")
+                .isLessThan(1);
     }
 
     private static boolean isShown(String selector) throws InterruptedException {
