@@ -23,7 +23,7 @@ if [[ ! -f vmlinuz ]]; then
 fi
 
 rm -rf root/java
-"${JAVA_HOME:+$JAVA_HOME/bin/}jlink" --add-modules jdk.management,java.naming,java.xml,jdk.httpserver,jdk.unsupported --output root/java
+"${JAVA_HOME:+$JAVA_HOME/bin/}jlink" --add-modules jdk.management,java.naming,java.xml,jdk.httpserver,jdk.net,jdk.unsupported --output root/java
 root/java/bin/java -Xshare:dump >/dev/null # with this archive of classes, Java starts faster
 install -D "$(command -v busybox)" root/bin/busybox
 # ldd fails for a static BusyBox, which needs no libraries.

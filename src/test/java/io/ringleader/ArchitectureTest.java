@@ -210,7 +210,7 @@ class ArchitectureTest {
     private static final List<String> LIBRARIES = List.of("org.slf4j..", "org.jctools..");
 
     private static final Map<String, List<String>> MORE_LIBRARIES = Map.of(
-            "net", List.of("javax.crypto.."),
+            "net", List.of("javax.crypto..", "jdk.net.."),
             "config", List.of("org.tomlj..", "javax.crypto.."),
             "cli", List.of("picocli..", "com.google.gson..", "javax.net.ssl.."),
             "http", List.of("io.prometheus..", "com.sun.net.httpserver.."),

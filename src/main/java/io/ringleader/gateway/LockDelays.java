@@ -10,9 +10,6 @@ public final class LockDelays {
     /** A replica checks at this interval whether a delay is over. */
     public static final long CHECK_NANOS = HELD_NANOS / 5;
 
-    /** A healthy replica answers within this time. */
-    public static final long LONGEST_NANOS = HELD_NANOS + CHECK_NANOS;
-
     /** If a router has watched a lock for this time, the lock has probably outlasted a whole delay. */
     public static final long STUCK_NANOS = HELD_NANOS * 4 / 5;
 

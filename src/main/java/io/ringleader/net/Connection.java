@@ -54,6 +54,12 @@ public interface Connection {
         return false;
     }
 
+    /**
+     * Acknowledges the input now, although no reply follows. Suppose a client without TCP_NODELAY has written the rest of
+     * its request: its kernel sends the rest only after the acknowledgement, which Linux delays by 40 ms.
+     */
+    default void acknowledgeInput() {}
+
     /** Makes {@link #close} also drop the output that the kernel has taken. Otherwise the kernel keeps sending it. */
     default void resetOnClose() {}
 

@@ -131,6 +131,7 @@ final class Machine {
             throws IOException {
         starts++;
         process = world.process(host, clock::trueNanosOf);
+        process.clock = clock;
         isProcessUnaware = hasSoleVoterLog();
         process.setLookUpMillis(options.lookUpMillis);
         process.waitForDisk(() -> disk.workNanos(syncNanos, options.readNanosPerByte, options.writeNanosPerByte));

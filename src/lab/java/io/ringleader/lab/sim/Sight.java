@@ -38,6 +38,7 @@ public enum Sight {
     UPDATE_MISTAKEN("transactions: an incr or decr met no number, or would overflow"),
     TOUCH_KEPT_CAS_ID("transactions: a touch kept the cas id"),
     WHOLE_GET("transactions: several keys were read at one moment"),
+    WHOLE_QUIET_GETS("transactions: quiet gets were read at one moment"),
     WHOLE_GET_BESIDE_TRANSACTION("transactions: several keys were read at one moment while one changed them"),
     RIVAL_REFUSED("locks: a transaction lost against a rival"),
     NAME_SENT_TWICE("locks: two copies of a named transaction succeeded at the same time"),

@@ -263,6 +263,17 @@ public final class TextClient implements ConnectionHandler {
         ((VirtualConnection) connection).endOutput();
     }
 
+    /** Returns the longest silence that a simulated server has seen between two bytes since {@link #forgetGaps}. */
+    public long longestGapNanos() {
+        return ((VirtualConnection) connection).longestGapNanos();
+    }
+
+    public void forgetGaps() {
+        if (connection != null) {
+            ((VirtualConnection) connection).forgetGaps();
+        }
+    }
+
     public void close() {
         isUnwanted = true;
         if (connection != null) {

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /** One end of a connection of a {@link VirtualWorld}. */
@@ -64,6 +65,11 @@ final class VirtualConnection implements Connection, Keeper {
     private boolean endSent;
     private boolean closed;
     private boolean resetsOnClose;
+
+    /** When the last piece has arrived, by the clock of this end; empty if none has since {@link #forgetGaps}. */
+    private OptionalLong receivedNanos = OptionalLong.empty();
+
+    private long longestGapNanos;
 
     VirtualConnection(VirtualWorld world, VirtualWorld.Endpoint end, String remoteAddress) {
         this.world = world;
@@ -186,6 +192,16 @@ final class VirtualConnection implements Connection, Keeper {
         });
     }
 
+    /** Returns the longest time between two pieces of the output, as the other end has seen it. */
+    long longestGapNanos() {
+        return other.longestGapNanos;
+    }
+
+    void forgetGaps() {
+        other.receivedNanos = OptionalLong.empty();
+        other.longestGapNanos = 0;
+    }
+
     /** Called when the link may work again. Delivers the waiting packets. Returns whether no packet waits any more. */
     boolean release() {
         while (!lostPacket && !stuck.isEmpty() && !world.holdsBack(process, other.process)) {
@@ -198,6 +214,9 @@ final class VirtualConnection implements Connection, Keeper {
 
     private void receive(byte[] piece) {
         world.traceBytes(piece);
+        long nowNanos = process.clock.monotonicNanos();
+        longestGapNanos = Math.max(longestGapNanos, nowNanos - receivedNanos.orElse(nowNanos));
+        receivedNanos = OptionalLong.of(nowNanos);
         if (!closed && !(other.closed && other.resetsOnClose)) {
             received.add(piece);
             readSoon();

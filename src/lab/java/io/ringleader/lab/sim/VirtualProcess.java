@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim;
 
+import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopFailureHandler;
 import io.ringleader.net.ConnectionHandler;
@@ -29,6 +30,9 @@ public final class VirtualProcess {
 
     private final VirtualWorld world;
     private final String host;
+
+    /** The clock of the machine. */
+    Clock clock;
 
     private final LongUnaryOperator timers;
     private long standsStillUntilNanos;
@@ -62,6 +66,7 @@ public final class VirtualProcess {
         this.host = host;
 
         this.timers = timers;
+        clock = world;
     }
 
     private static void rethrow(String loop, Throwable cause) {

@@ -73,7 +73,7 @@ public final class LeaderSearch {
         long tookNanos = attempts.ageNanos(nowNanos);
         if (!attempts.atNearReplica) {
             leaders[batch.partition()] = attempts.target;
-            if (routes.hasZoneOfProxy()) {
+            if (routes.hasZoneOfProxy() && !batch.aside.isDeferred) { // a wait for a lock is no round trip
                 roundTrips.onServed(attempts.target, tookNanos);
             }
         }
@@ -107,7 +107,7 @@ public final class LeaderSearch {
 
     boolean isResultOverdue(Batch batch, long nowNanos) {
         long maxNanos = batch.attempts.isInZone()
-                ? roundTrips.followerWaitNanos(leaders[batch.partition()], batch.aside.isDeferred)
+                ? roundTrips.followerWaitNanos(leaders[batch.partition()])
                 : settings.attemptNanos(batch.bytes.length);
         return batch.attempts.awaitsResult() && batch.attempts.waitedNanos(nowNanos) >= maxNanos;
     }

@@ -1,6 +1,5 @@
 package io.ringleader.gateway.routing;
 
-import io.ringleader.gateway.LockDelays;
 import io.ringleader.loop.Clock;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,10 +35,8 @@ final class RoundTrips {
     }
 
     /** Returns how long a read waits for a follower of this leader; the longest wait if the leader has served nothing yet. */
-    long followerWaitNanos(int leader, boolean mayMeetLock) {
+    long followerWaitNanos(int leader) {
         long roundTripNanos = averageNanos.getOrDefault(leader, waitMaxNanos);
-        return Math.min(
-                waitMaxNanos,
-                ROUND_TRIPS_OF_FOLLOWER * roundTripNanos + MARGIN_NANOS + (mayMeetLock ? LockDelays.LONGEST_NANOS : 0));
+        return Math.min(waitMaxNanos, ROUND_TRIPS_OF_FOLLOWER * roundTripNanos + MARGIN_NANOS);
     }
 }

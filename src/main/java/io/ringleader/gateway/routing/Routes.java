@@ -209,14 +209,15 @@ public final class Routes {
 
     /**
      * Returns the follower that should serve the reads, because it is nearer than the leader: this node's own replica,
-     * or a replica in the same zone. Returns {@code Servers.NO_NODE} if the leader should be asked.
+     * or a replica in the same zone. Returns {@code Servers.NO_NODE} if the leader should be asked. A proxy asks the leader
+     * for contended keys, because a read must wait for such a key longer than the proxy waits for a follower.
      */
     int nearReplica(Batch batch, int leader) {
         PartitionQueue queue = batch.queue;
         if (queue.write
                 || leader == Servers.NO_NODE
                 || leader == self
-                || (hasZoneOfProxy() && batch.needsLeader())
+                || (hasZoneOfProxy() && (batch.needsLeader() || batch.aside.isDeferred))
                 || avoided.nearReplicaOf(queue.partition)) {
             return Servers.NO_NODE;
         }

@@ -39,6 +39,7 @@ final class ClientBackpressure implements Budget.Waiter {
     private final Refusals refusals;
     private final Login login;
     private final Departure departure;
+    private final QuietGets quietGets;
     /** For the commands in the queue. */
     private final Budget.Claim claim;
 
@@ -67,6 +68,7 @@ final class ClientBackpressure implements Budget.Waiter {
         queue = parts.queue;
         step = parts.step;
         answers = parts.answers;
+        quietGets = parts.quietGets;
         wakeSession = parts.wakeSession;
         claim = services.memory().commands.claim(this);
     }
@@ -130,7 +132,28 @@ final class ClientBackpressure implements Budget.Waiter {
         if (type == RequestType.LONG_GET) {
             return queue.isEmpty() && longGet.claim();
         }
-        return queue.isEmpty() ? claimOrWait() : claimIfSpare();
+        if (queue.isEmpty()) {
+            return claimOrWait();
+        }
+        return isSingleRead() && quietGets.blockQueue() ? claimForQuietGet() : claimIfSpare();
+    }
+
+    private boolean isSingleRead() {
+        return type == RequestType.COMMANDS && commands == 1 && !isWrite;
+    }
+
+    /** Whether the request that waits in the input buffer is a read of one key. */
+    boolean isReadStalled() {
+        return client.isStalled() && isSingleRead();
+    }
+
+    /**
+     * Claims room for another key of a request of {@link QuietGets}. The request waits in the budget like a {@code get}, because
+     * it could show a part of a transaction if it were divided. The reserve has room for all its keys.
+     */
+    private boolean claimForQuietGet() {
+        partition = services.memory().severalPartitions;
+        return queue.size() < services.pipelineMaxCommands() && claim.grow(queue.chargedBytes() + bytes, partition);
     }
 
     /** Claims room for a request behind other commands. Such a request does not wait in the budget. */
@@ -223,7 +246,7 @@ final class ClientBackpressure implements Budget.Waiter {
     @Override
     public void onOverdue() {
         claim.stopWaiting();
-        isRefusing = true;
+        isRefusing = queue.isEmpty() && client.isStalled(); // quiet gets in the queue fail at their deadline
         resumeReading();
     }
 

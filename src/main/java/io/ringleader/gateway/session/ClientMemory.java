@@ -14,12 +14,14 @@ import io.ringleader.store.command.ResultReader;
  * the commands of several partitions. In {@link #commands}, each partition also has a {@linkplain #sideLane side lane}.
  *
  * <p>A session waits for a budget only for its first command. It reads further commands, and keeps their results, only
- * while there is spare room. So a session that waits holds nothing that it could give up.
+ * while there is spare room. So a session that waits holds nothing that it could give up. A request of {@link QuietGets}
+ * counts as one command.
  */
 public final class ClientMemory {
     public final Budget commands;
     public final Budget answers;
     final int severalPartitions;
+    final UnawaitedWrites unawaited;
 
     /** Shared by all sessions, because a session reads a result only within one call. */
     final ResultReader reader = new ResultReader();
@@ -33,6 +35,7 @@ public final class ClientMemory {
                 .withStuckLanes(
                         lane -> lane != severalPartitions && router.status.isStuck(lane % (severalPartitions + 1)));
         this.answers = new Budget(answers, loop, maxWaitNanos).withStuckLanes(router.status::isStuck);
+        unawaited = new UnawaitedWrites(loop, commands.limitBytes() / CommandQueue.COMMAND_BYTES);
     }
 
     /** Returns the lane for commands that wait for locks. In the partition's own lane, they would keep other clients out. */

@@ -22,6 +22,7 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
 
     private final ClientServices services;
     private final ClientConnection client;
+    private final CommandQueue queue;
     private final Intake intake;
     private final Steps steps;
 
@@ -30,6 +31,7 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
     private final Cancellation cancellation;
     private final CommandDeadline deadline;
     private final Departure departure; // notices that a client has left without its replies
+    private final EarlierWrites earlierWrites; // writes with noreply on other connections
     private final SlowClient slowClient;
     private final SoloCommands solo; // commands that run alone, such as flush_all and stats
 
@@ -44,6 +46,8 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
         Login login = new Login(parts, this);
         this.services = services;
         client = parts.client;
+        queue = parts.queue;
+        earlierWrites = parts.earlierWrites;
         cancellation = parts.cancellation;
         deadline = parts.deadline;
         departure = new Departure(services, parts.queue, cancellation);
@@ -80,7 +84,9 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
             deadline.restart(nowNanos);
         }
         departure.onInput(nowNanos, in);
+        long firstNew = queue.tail();
         int neededBytes = client.parse(in, intake);
+        earlierWrites.onRead(firstNew, nowNanos);
         backpressure.admitIncomplete(neededBytes);
         departure.afterInput(client.isStalled(), in);
         return neededBytes;

@@ -140,8 +140,8 @@ public final class ClientTransactions {
      *
      * @param onMistake called instead of the handler if an update does not fit its item
      */
-    void begin(Parsed request, ResultHandler handler, Consumer<String> onMistake) {
-        coordinator.begin(request.plan(), new Coordinator.Client() {
+    void begin(Parsed request, long sinceNanos, ResultHandler handler, Consumer<String> onMistake) {
+        Coordinator.Client client = new Coordinator.Client() {
             @Override
             public void onVerdict(byte verdict, byte[] refusedKey) {
                 if (verdict == Vote.NON_NUMERIC) {
@@ -165,7 +165,8 @@ public final class ClientTransactions {
             public boolean hasGivenUp() {
                 return handler.hasGivenUp(0);
             }
-        });
+        };
+        coordinator.begin(request.plan(), client, sinceNanos);
     }
 
     /** Counts a new transaction of several commands. Returns false if too many such transactions are open. */

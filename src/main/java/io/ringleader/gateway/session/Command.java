@@ -42,6 +42,11 @@ final class Command implements Encodable {
     /** What the partition gets. For a transaction or a change of the ring: the value of the request. May be null. */
     private ByteWriter bytes;
 
+    /** The writes of other sessions for which this command waits; null if there are none. */
+    UnawaitedWrites.Wait wait;
+    /** Null unless this command is an unfinished write for which its client does not wait. */
+    UnawaitedWrites.Write unawaited;
+
     // Only for PLAIN
 
     Kind kind;
@@ -165,6 +170,14 @@ final class Command implements Encodable {
         isAwaitedCommit = true;
     }
 
+    void await(UnawaitedWrites.Wait earlier) {
+        wait = earlier;
+    }
+
+    void setUnawaited(UnawaitedWrites.Write write) {
+        unawaited = write;
+    }
+
     void setEndsKeys() {
         endsKeys = true;
     }
@@ -194,6 +207,9 @@ final class Command implements Encodable {
         Invariant.require(
                 !isInFlight && result == null, "a command is sent only if it neither has nor awaits a result");
         isInFlight = true;
+        if (unawaited != null) {
+            unawaited.onSent();
+        }
     }
 
     void onArrived() {
@@ -218,7 +234,11 @@ final class Command implements Encodable {
         group = READS_OF_LOG;
     }
 
-    /** Called when the get of this read needs no check. */
+    void joinGet(MultiKeyGet ofKeys) {
+        get = ofKeys;
+    }
+
+    /** Called when the get of this read needs no check, or no longer includes this read. */
     void leaveGet() {
         get = null;
     }
@@ -245,6 +265,17 @@ final class Command implements Encodable {
         from = start;
         to = end;
         isLine = isFinished;
+        if (array != null) {
+            endUnawaited();
+        }
+    }
+
+    /** Lets the commands of other sessions begin that have waited for this command. */
+    void endUnawaited() {
+        if (unawaited != null) {
+            unawaited.end();
+            unawaited = null;
+        }
     }
 
     void forgetBytes() {
@@ -295,6 +326,15 @@ final class Command implements Encodable {
 
     boolean isQuiet() {
         return reply != null && reply.isQuiet();
+    }
+
+    /** Whether this is a read that the client has sent as a command of its own, and not as a key of a {@code get}. */
+    boolean isSingleRead() {
+        return type == Type.PLAIN && !isWrite() && !reply.isPart();
+    }
+
+    boolean isQuietRead() {
+        return isQuiet() && isSingleRead();
     }
 
     int resultLength() {

@@ -150,6 +150,7 @@ final class CommandQueue {
         commandBytes -= COMMAND_BYTES;
         chargedBytes -= command.chargedBytes;
         forgetResult(command);
+        command.endUnawaited();
         ring[(int) number & (ring.length - 1)] = null;
         expect(
                 !isAudited() || !isEmpty() || (commandBytes | resultBytes | chargedBytes | answerBytes) == 0,

@@ -37,7 +37,8 @@ final class OneShotTransactions {
                 && (!step.hasInFlight() || services.transactions().haveRoom(next.parsed));
     }
 
-    void begin(Command command, long number) {
+    /** @param sinceNanos when the timeout of the transaction has begun */
+    void begin(Command command, long number, long sinceNanos) {
         if (interactive.isOpen()) {
             solo.begin(command, number);
             return;
@@ -55,7 +56,7 @@ final class OneShotTransactions {
         }
         step.onTransactionSent();
         Runnable onEnd = () -> step.onTransactionEnded(keys);
-        services.transactions().begin(parsed, outcomes.handlerOf(number, onEnd), mistake -> {
+        services.transactions().begin(parsed, sinceNanos, outcomes.handlerOf(number, onEnd), mistake -> {
             onEnd.run();
             outcomes.setMistake(number, mistake);
         });

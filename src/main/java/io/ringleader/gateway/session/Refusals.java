@@ -14,6 +14,7 @@ final class Refusals {
     private final CommandDeadline deadline;
     private final Cancellation cancellation;
     private final Outcomes outcomes;
+    private final QuietGets quietGets;
     private final Runnable wakeSession;
     private final OpenTransaction transaction;
 
@@ -25,6 +26,7 @@ final class Refusals {
         deadline = parts.deadline;
         cancellation = parts.cancellation;
         outcomes = parts.outcomes;
+        quietGets = parts.quietGets;
         wakeSession = parts.wakeSession;
         answers.whenOverdue(this::onNoRoomForResult);
     }
@@ -93,14 +95,25 @@ final class Refusals {
         return command.get != null && command.get.first == step.end() && step.isEmpty();
     }
 
-    /** Fails the first command, which is not in flight. The error ends a get or gat, so its other keys are not sent. */
+    /**
+     * Fails the first command, which is not in flight. The error ends a get or gat, so its other keys are not sent. In a request of
+     * {@link QuietGets}, each key gets the error. Otherwise the keys would wait for one timeout after the other.
+     */
     void refuseFirst(boolean write, Failure failure) {
         step.endAt(queue.head());
         step.includeFirst();
+        long end = queue.head() + 1;
         if (queue.first().reply.isPart()) {
             dropRestOfGet();
+        } else if (!transaction.isOpen()) {
+            end = quietGets.endOfFirstRequest();
         }
         queue.first().dismiss();
+        // The first command fails last, because its reply lets the session continue.
+        for (long number = queue.head() + 1; number < end && queue.has(number); number++) {
+            queue.get(number).dismiss();
+            outcomes.fail(number, false, failure);
+        }
         if (transaction.isOpen()) {
             transaction.get().forbidCommit(failure.serverError());
         }

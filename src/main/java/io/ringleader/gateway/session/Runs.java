@@ -36,6 +36,7 @@ final class Runs implements Coordinator.RunClient {
     private final Answers answers;
     private final Cancellation cancellation;
     private final Outcomes outcomes;
+    private final EarlierWrites earlierWrites;
     private final Runnable wakeSession;
 
     /** The number of the first command behind the run that is in flight. The run begins at the head of the queue. */
@@ -65,14 +66,18 @@ final class Runs implements Coordinator.RunClient {
         answers = parts.answers;
         cancellation = parts.cancellation;
         outcomes = parts.outcomes;
+        earlierWrites = parts.earlierWrites;
         wakeSession = parts.wakeSession;
     }
 
     /** Begins a run as the next step. Returns false if a run is impossible now or not worth its cost. */
     boolean begin(long nowNanos) {
-        boolean isWorthIt =
-                queue.size() >= WRITE_STEPS_MIN && services.transactions().mayRun() && endOfRun(false) > queue.head();
-        end = isWorthIt ? endOfRun(true) : queue.head(); // most pipelines need no run, and so no search for contention
+        boolean isWorthIt = queue.size() >= WRITE_STEPS_MIN
+                && services.transactions().mayRun()
+                && endOfRun(false, nowNanos) > queue.head();
+        end = isWorthIt
+                ? endOfRun(true, nowNanos)
+                : queue.head(); // most pipelines need no run, and so no search for contention
         if (end == queue.head() || hasGivenUp()) {
             return false;
         }
@@ -98,7 +103,7 @@ final class Runs implements Coordinator.RunClient {
         expect(queue.get(end - 1).isWrite(), "a run ends with a write");
         isInFlight = true;
         partitions = plan.partitions();
-        triedSinceNanos = sinceNanos(nowNanos);
+        triedSinceNanos = sinceNanos(earlierWrites.sinceNanos(queue.head(), nowNanos));
         step.endAt(end);
         services.transactions().run(plan, this, triedSinceNanos);
         return true;
@@ -111,7 +116,7 @@ final class Runs implements Coordinator.RunClient {
      * @param avoidsContention whether the run ends before a key that another connection is about to change. Suppose all
      *     pipelines increment one counter: each run would lock it for a round trip, but plain commands share their entries
      */
-    private long endOfRun(boolean avoidsContention) {
+    private long endOfRun(boolean avoidsContention, long nowNanos) {
         Command first = queue.first();
         if (first.type != Command.Type.PLAIN || !first.isWrite()) {
             return queue.head();
@@ -127,6 +132,9 @@ final class Runs implements Coordinator.RunClient {
                 continue;
             }
             if (next.type != Command.Type.PLAIN || next.showsAccesses || (avoidsContention && isContended(next))) {
+                break;
+            }
+            if (earlierWrites.mustWait(next, nowNanos)) {
                 break;
             }
             // A step also ends when the results of its gats could fill the output buffer and the room for results.

@@ -18,6 +18,8 @@ final class SessionParts {
     final CommandDeadline deadline;
     final Cancellation cancellation;
     final Outcomes outcomes;
+    final QuietGets quietGets;
+    final EarlierWrites earlierWrites;
 
     SessionParts(ClientServices services, Optional<NodeCommands> node, Runnable wakeSession) {
         this.services = services;
@@ -31,5 +33,7 @@ final class SessionParts {
         deadline = new CommandDeadline(services, client, queue);
         cancellation = new Cancellation(client, queue, step);
         outcomes = new Outcomes(services.stats(), queue, answers, cancellation, wakeSession);
+        quietGets = new QuietGets(services, client, queue, wakeSession);
+        earlierWrites = new EarlierWrites(services, queue, wakeSession);
     }
 }

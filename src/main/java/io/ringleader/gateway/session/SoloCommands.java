@@ -36,6 +36,7 @@ final class SoloCommands {
     private final Answers answers;
     private final Cancellation cancellation;
     private final Outcomes outcomes;
+    private final EarlierWrites earlierWrites;
     private final Runnable wakeSession;
     private final OpenTransaction transaction;
     private final NodeQueries queries;
@@ -59,6 +60,7 @@ final class SoloCommands {
         answers = parts.answers;
         cancellation = parts.cancellation;
         outcomes = parts.outcomes;
+        earlierWrites = parts.earlierWrites;
         wakeSession = parts.wakeSession;
     }
 
@@ -283,7 +285,7 @@ final class SoloCommands {
     // ---- flush_all
 
     void flushAll(long exptime, boolean isOfOperator, String user, long number) {
-        long beganNanos = services.clock().monotonicNanos();
+        long beganNanos = earlierWrites.sinceNanos(number, services.clock().monotonicNanos());
         Runnable flush = () -> flushBySettings(exptime, isOfOperator, user, number, beganNanos);
         if (isOfOperator && node.isEmpty()) {
             outcomes.setMistake(number, NodeCommands.ONLY_AT_NODES);

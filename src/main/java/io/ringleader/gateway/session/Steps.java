@@ -31,6 +31,10 @@ final class Steps implements ResultHandler {
     private final StepRoom room;
     private final Answers answers;
 
+    // Commands that wait before they begin
+    private final QuietGets quietGets;
+    private final EarlierWrites earlierWrites;
+
     // Commands that fail, or are sent again
     private final Cancellation cancellation;
     private final CommandDeadline deadline;
@@ -62,6 +66,8 @@ final class Steps implements ResultHandler {
         wakeSession = parts.wakeSession;
         room = parts.room;
         answers = parts.answers;
+        quietGets = parts.quietGets;
+        earlierWrites = parts.earlierWrites;
         cancellation = parts.cancellation;
         deadline = parts.deadline;
         repeatedReads = new RepeatedReads(parts);
@@ -113,7 +119,7 @@ final class Steps implements ResultHandler {
     /** Begins all commands that may join the step. Returns whether there was such a command. */
     private boolean growStep(long nowNanos) {
         boolean hasGrown = false;
-        while (step.canGrow() && !hasGivenUp(step.end()) && admit(step.end())) {
+        while (step.canGrow() && !hasGivenUp(step.end()) && admit(step.end(), nowNanos)) {
             begin(step.addNext(), nowNanos);
             hasGrown = true;
         }
@@ -121,8 +127,15 @@ final class Steps implements ResultHandler {
     }
 
     /** Returns whether the first command behind the step may join the step. If so, the command has the memory it needs. */
-    private boolean admit(long number) {
+    private boolean admit(long number, long nowNanos) {
         Command next = queue.get(number);
+        boolean beginsQuietGet = next.get == null && next.isQuietRead() && !transaction.isOpen();
+        if (beginsQuietGet && !(step.admits(next) && quietGets.join(number, backpressure.isReadStalled(), nowNanos))) {
+            return false;
+        }
+        if (!earlierWrites.admit(number, nowNanos)) {
+            return false;
+        }
         return switch (next.type) {
             case PLAIN -> transaction.isOpen() ? transaction.admit(next) : step.admits(next) && room.claimFor(number);
             case LINE -> true;
@@ -145,7 +158,7 @@ final class Steps implements ResultHandler {
                 }
             }
             case LINE -> {} // its reply needs no partition
-            case TRANSACTION -> oneShots.begin(command, number);
+            case TRANSACTION -> oneShots.begin(command, number, earlierWrites.sinceNanos(number, nowNanos));
             case SOLO -> solo.begin(command, number);
         }
     }
@@ -159,7 +172,7 @@ final class Steps implements ResultHandler {
         require(!transaction.isOpen(), "no command of an open transaction takes effect by itself");
         boolean write = command.isWrite();
         int partition = command.partition;
-        long sinceNanos = runs.onSentAlone(nowNanos);
+        long sinceNanos = runs.onSentAlone(earlierWrites.sinceNanos(number, nowNanos));
         step.onSent(command, number);
         room.onSent(command);
         repeatedReads.onSent(command, number);

@@ -17,6 +17,7 @@
  *   a command is sent again          RepeatedReads, MultiKeyGet, RepeatedGats
  *   a command fails                  CommandDeadline, Refusals, Outcomes
  *   a client gives up, or is slow    Departure, Cancellation, SlowClient
+ *   a command waits before it begins QuietGets, EarlierWrites, UnawaitedWrites
  *   pipelines                        CurrentStep, Together, Runs
  *   transactions                     OneShotTransactions, OpenTransaction, InteractiveTransaction
  *   logins, flush_all, stats, lists  Login, SoloCommands

@@ -17,6 +17,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import java.util.function.Consumer;
+import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -241,6 +242,18 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
         peeked = receive(one) > 0 ? one.flip() : null;
         updateInterest();
         return peeked != null;
+    }
+
+    /** Only TCP on Linux has this option. */
+    @Override
+    public void acknowledgeInput() {
+        try {
+            if (channel.supportedOptions().contains(ExtendedSocketOptions.TCP_QUICKACK)) {
+                channel.setOption(ExtendedSocketOptions.TCP_QUICKACK, true);
+            }
+        } catch (IOException e) {
+            log.debug("The input from {} cannot be acknowledged: {}", remoteAddress, Reason.of(e));
+        }
     }
 
     @Override

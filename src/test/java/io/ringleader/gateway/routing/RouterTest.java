@@ -557,7 +557,7 @@ class RouterTest extends RouterHarness {
         watchAnOldLock();
         ClientSide.Client another = side.client();
         client.says("delete " + key + " noreply\r\ndelete " + key + " noreply\r\n");
-        another.says("delete " + key + "\r\n");
+        another.says("delete " + side.key(0, 1) + "\r\n");
         side.respond(BatchResult.ok(side.next().request().id(), 1, new byte[] {Result.LOCKED}));
         BatchRequest rest = side.next().request();
         assertThat(rest.commandCount()).isEqualTo(1);

@@ -113,11 +113,11 @@ class RouterZoneTest extends RouterHarness {
     }
 
     @Test
-    void aReplicaInTheZoneMayKeepTheReadOfALockedKey() {
+    void theLeaderGetsTheReadOfALockedKey() {
         side.answer(sendSet(), Result.STORED);
         side.respond(BatchResult.ok(sendGet(key).request().id(), 0, new byte[0]));
-        assertThat(side.next().request().isInZone()).isTrue();
-        side.world.runMillis(60);
+        assertThat(side.next().node()).isEqualTo(LEADER);
+        side.world.runMillis(ClientSide.ATTEMPT_MILLIS / 2);
         assertThat(side.asked).isEmpty();
     }
 

@@ -80,13 +80,14 @@ class ClientSessionTest extends SessionHarness {
     void theErrorOfAQuietMetaGetIsTheLastAnswer() {
         client.says("mg " + key + " v k q\r\nmg " + other + " v k q\r\nmn\r\n");
         side.fail(side.next(), Status.REFUSED);
+        side.respond(BatchResult.ok(side.next().request().id(), 1, ClientSide.item(other, ResultBits.VALUE, 1, 0)));
         assertThat(client.heard()).matches("SERVER_ERROR not read: [^\r]*\r\n");
         assertThat(client.closing).isTrue();
     }
 
     @Test
     void aResultBehindTheLastAnswerIsDropped() {
-        client.says("mg " + key + " v k q\r\nmg " + other + " v k q\r\nmn\r\n");
+        client.says("mg " + key + " v k q\r\nmn\r\nmg " + other + " v k q\r\nmn\r\n");
         side.fail(side.next(), Status.REFUSED);
         Asked late = side.next();
         answerWithFirstValue(late);

@@ -85,7 +85,13 @@ public final class StoreHostSchedule {
             public void onSizes(Map<Integer, Long> sizes, StoreHeap.HeapUse use) {}
         });
         host = new StoreHost(
-                PARTITION + 1, storeLoop, world, new Budget.Size("reads", 1 << 30, 1 << 30), this::onBatchResult, raft);
+                PARTITION + 1,
+                storeLoop,
+                world,
+                new Budget.Size("reads", 1 << 30, 1 << 30),
+                1_000_000_000,
+                this::onBatchResult,
+                raft);
         host.add(PARTITION, new PartitionStore(PARTITION), 0);
         host.start();
     }

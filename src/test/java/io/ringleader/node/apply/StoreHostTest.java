@@ -42,6 +42,7 @@ class StoreHostTest {
             storeLoop,
             world,
             new Budget.Size("reads", 1_000, 1_000),
+            1_000_000_000,
             (node, response) -> answered.add(response.requestId()),
             raft);
 

@@ -63,7 +63,13 @@ class StatisticsTest {
 
     private Statistics statistics() {
         StoreHost store = new StoreHost(
-                PARTITIONS, storeLoop, world, new Budget.Size("reads", 1_000, 1_000), (node, response) -> {}, null);
+                PARTITIONS,
+                storeLoop,
+                world,
+                new Budget.Size("reads", 1_000, 1_000),
+                1_000_000_000,
+                (node, response) -> {},
+                null);
         for (int partition = 0; partition < PARTITIONS; partition++) {
             store.add(partition, new PartitionStore(partition), 0);
         }

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients at different proxies want the same two keys. */
 class ContendedTransactionsTest {
@@ -60,6 +62,24 @@ class ContendedTransactionsTest {
     void aProxyGetsItsTurnEvenIfLocksLastLongerThanAReplicaLetsCommandsWait() {
         delayMillis = 40;
         requireTurnBesideBusyProxy(setsBoth);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30, 45, 60, 80})
+    void aReadOfAContendedKeyKeepsItsPlace(int linkMillis) {
+        delayMillis = linkMillis;
+        TextClient reader = atNewProxy();
+        for (int rival = 0; rival < 3; rival++) {
+            writeWithoutBreak(atNewProxy(), new ArrayList<>());
+        }
+        long longestMillis = 0;
+        for (int i = 0; i < 40; i++) {
+            cluster.runMillis(7 * i);
+            long millis =
+                    cluster.millisOf(() -> assertThat(reader.ask("get " + a)).endsWith("END"));
+            longestMillis = Math.max(longestMillis, millis);
+        }
+        assertThat(longestMillis).isLessThan(15L * linkMillis);
     }
 
     @Test

@@ -38,7 +38,8 @@ class UpdatesInWorkloadsTest {
                 new WholeTransactions(cluster, random, coverage, false),
                 15_000,
                 Sight.UPDATE_MISTAKEN,
-                Sight.TOUCH_KEPT_CAS_ID);
+                Sight.TOUCH_KEPT_CAS_ID,
+                Sight.WHOLE_QUIET_GETS);
     }
 
     @Test
