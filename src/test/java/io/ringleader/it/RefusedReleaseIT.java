@@ -60,6 +60,11 @@ class RefusedReleaseIT {
                     .contains(TOO_OLD, ClusterVersion.ADVICE)
                     .doesNotContain("ringleader recover", "is down");
         }
+        assertThat(processes
+                        .ringleader("status", "--node", "127.0.0.1:" + cluster.node(3).clientPort)
+                        .with(1))
+                .contains("too old. Upgrade those nodes")
+                .doesNotContain("ringleader recover");
 
         cluster.killAll();
         cluster.nodes.forEach(node -> node.withJar(Processes.JAR));

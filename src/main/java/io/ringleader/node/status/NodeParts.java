@@ -28,6 +28,7 @@ import java.util.function.Supplier;
  * @param processId a random number that no other process has
  * @param actsAsCopy whether the node keeps away from the addresses in its data directory
  * @param formerMembers by node: the peer address of a refused process that has missed the last recovery
+ * @param refusesOldRelease whether another node runs, but with a release that is too old
  * @param peerAddresses by node: the peer address of its newest process. Any thread may ask for them
  * @param file what this node's file says about the settings of the cluster; empty if that may be out of date
  * @param proxies how many proxies have a link to this node
@@ -49,6 +50,7 @@ public record NodeParts(
         long processId,
         BooleanSupplier actsAsCopy,
         Supplier<Map<Integer, String>> formerMembers,
+        BooleanSupplier refusesOldRelease,
         Supplier<Map<Integer, HostPort>> peerAddresses,
         Supplier<SettingsInForce> settings,
         Supplier<Optional<FileSettings>> file,

@@ -398,10 +398,8 @@ class ClusterReportTest {
 
     @Test
     void noRecoveryIsSuggestedBesideANodeThatIsTooOld() {
-        NodeReport old = NodeReport.silent(2, "node-2", "it runs a release before 1.0.0");
-
-        assertThat(print(node(1, "follower", 0, 7), old))
-                .contains("may still serve")
+        assertThat(print(withRecovery(node(1, "follower", 0, 7), "refuses_old_release", "1")))
+                .contains("Upgrade those nodes")
                 .doesNotContain("recover");
     }
 

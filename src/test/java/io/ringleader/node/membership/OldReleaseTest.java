@@ -1,9 +1,12 @@
 package io.ringleader.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
+import io.ringleader.cli.recover.Recovery;
 import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.VirtualProcess;
 import io.ringleader.net.CapturedLog;
 import io.ringleader.net.Connection;
@@ -71,6 +74,17 @@ class OldReleaseTest {
         assertThat(advice.warnings())
                 .isNotEmpty()
                 .allSatisfy(line -> assertThat(line).contains("too old").doesNotContain(RECOVER));
+    }
+
+    /** The command does not reach the old nodes, so only node 1 knows that they run. */
+    @Test
+    void noRecoveryBeginsBesideNodesThatAreTooOld() throws IOException {
+        replaceByOldRelease(2);
+        replaceByOldRelease(3);
+        cluster.runMillis(20_000);
+
+        assertThatThrownBy(() -> new Recovery(cluster.config(), new Terminal(cluster, 60_000)).plan())
+                .hasMessageContaining("whose release is too old");
     }
 
     @Test

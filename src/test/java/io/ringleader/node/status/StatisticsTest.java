@@ -115,6 +115,7 @@ class StatisticsTest {
                         null,
                         null,
                         null,
+                        null,
                         null),
                 null,
                 new Ledger(List.of()));
