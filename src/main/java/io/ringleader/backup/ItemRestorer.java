@@ -1,5 +1,6 @@
 package io.ringleader.backup;
 
+import io.ringleader.store.command.UnixTimes;
 import io.ringleader.store.item.ItemRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,8 +11,6 @@ public final class ItemRestorer {
     private static final long MILLIS_PER_SECOND = 1_000;
     /** The longest time to live that can be sent as a duration. The protocol treats a greater number as a Unix time. */
     private static final long RELATIVE_MAX_SECONDS = 30 * 86_400;
-    /** The latest Unix time that meta commands accept, as in memcached. It is in the year 2038. */
-    public static final long UNIX_MAX_SECONDS = Integer.MAX_VALUE;
 
     /** A connection to a node. */
     public interface Connection {
@@ -54,9 +53,9 @@ public final class ItemRestorer {
             // Send a duration if it is short enough, because the node compares a Unix time with its own clock, which
             // may be wrong. The seconds are rounded up, as in the replies of a node about the time to live.
             long seconds = (leftMillis + MILLIS_PER_SECOND - 1) / MILLIS_PER_SECOND;
-            // An item may expire later than a meta command can say. For example, binary clients can store items that
-            // expire in 2100. Such an item gets the latest possible expiry, because the node would refuse a later one.
-            long unixSeconds = Math.min(seconds + unixMillis / MILLIS_PER_SECOND, UNIX_MAX_SECONDS);
+            long unixSeconds = seconds + unixMillis / MILLIS_PER_SECOND;
+            // A binary client can store an item with this date, which the text protocol would take for -1.
+            unixSeconds += unixSeconds == UnixTimes.UNSIGNED_MINUS_ONE ? 1 : 0;
             exptime = seconds <= RELATIVE_MAX_SECONDS ? seconds : unixSeconds;
         }
         if (item.isName() && !isBinary(item.key())) { // after a plain write, the name could be evicted

@@ -150,7 +150,7 @@ final class MetaLine {
             }
             case 'M' -> mode = words.length(word) > 1 ? words.bytes(word)[1] : (byte) ' ';
             case 'N', 'T', 'R' -> {
-                return expect(words.parseFlagInt32(word), Replies.BAD_TOKEN) && keepExptime(flag, words.number());
+                return expect(words.parseFlagExptime(word), Replies.BAD_TOKEN) && keepExptime(flag, words.number());
             }
             case 'C', 'E' -> {
                 return expect(words.parseFlagUint64(word), Replies.BAD_TOKEN) && keepCas(flag, words.number());

@@ -156,7 +156,7 @@ final class TextLine {
         if (words.count() < 3) {
             return fail(Replies.BAD_FORMAT);
         }
-        if (!words.parseInt32(1)) {
+        if (!words.parseExptime(1)) {
             return fail(Replies.INVALID_EXPTIME);
         }
         request.exptime = words.number();
@@ -195,10 +195,10 @@ final class TextLine {
             return fail(Replies.BAD_FORMAT);
         }
         request.clientFlags = (int) words.number();
-        if (!words.parseLooseSigned(3)) {
+        if (!words.parseLooseExptime(3)) {
             return fail(Replies.BAD_FORMAT);
         }
-        request.exptime = (int) words.number();
+        request.exptime = words.number();
         if (op == Operation.CAS) {
             if (!words.parseUint64(5)) {
                 return fail(Replies.BAD_FORMAT);
@@ -233,7 +233,7 @@ final class TextLine {
             }
             request.delta = words.number();
         } else if (op == Operation.TOUCH) {
-            if (!words.parseInt32(2)) {
+            if (!words.parseExptime(2)) {
                 return fail(Replies.INVALID_EXPTIME);
             }
             request.exptime = words.number();

@@ -1,5 +1,6 @@
 package io.ringleader.memcached;
 
+import io.ringleader.store.command.UnixTimes;
 import java.util.Arrays;
 
 /**
@@ -8,7 +9,7 @@ import java.util.Arrays;
  * last of these.
  *
  * <p>There are two ways to parse a number, because memcached reads flags and exptime of the storage commands with the C
- * library ({@link #parseLooseUnsigned}, {@link #parseLooseSigned}), and all other numbers with a strict parser.
+ * library ({@link #parseLooseUnsigned}, {@link #parseLooseExptime}), and all other numbers with a strict parser.
  */
 final class Words {
     static final int MAX = 23;
@@ -118,9 +119,26 @@ final class Words {
         return word < count && parseInt32(starts[word], ends[word]);
     }
 
-    /** Like {@link #parseInt32(int)}, for the token after the letter of a flag. */
-    boolean parseFlagInt32(int word) {
-        return length(word) > 1 && parseInt32(starts[word] + 1, ends[word]);
+    /** Like {@link #parseInt32(int)}, but also accepts a date after January 2038. */
+    boolean parseExptime(int word) {
+        return word < count && parseExptime(starts[word], ends[word]);
+    }
+
+    /** Like {@link #parseExptime(int)}, for the token after the letter of a flag. */
+    boolean parseFlagExptime(int word) {
+        return length(word) > 1 && parseExptime(starts[word] + 1, ends[word]);
+    }
+
+    private boolean parseExptime(int from, int to) {
+        boolean isLegal = parseInt32(from, to) || (parseDigits(from, to) && number > Integer.MAX_VALUE);
+        number = toExptime(number);
+        return isLegal;
+    }
+
+    private static long toExptime(long signed) {
+        return signed == UnixTimes.UNSIGNED_MINUS_ONE
+                ? -1
+                : Math.max(Integer.MIN_VALUE, Math.min(signed, UnixTimes.LATEST_SECONDS));
     }
 
     private boolean parseInt32(int from, int to) {
@@ -173,8 +191,8 @@ final class Words {
         return !negative || number >= 0;
     }
 
-    /** Parses a number as C's strtol does. As in memcached, the caller uses only the lower 32 of the 64 bits. */
-    boolean parseLooseSigned(int word) {
+    /** Parses a number as C's strtol does. Unlike memcached, this method does not cut the number to 32 bits. */
+    boolean parseLooseExptime(int word) {
         int at = skipWhitespace(starts[word]);
         boolean negative = at < lineEnd && array[at] == '-';
         if (!parseLooseDigits(at)) {
@@ -185,7 +203,7 @@ final class Words {
         if (!fits) {
             return false;
         }
-        number = negative ? -number : number;
+        number = toExptime(negative ? -number : number);
         return true;
     }
 

@@ -8,15 +8,12 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class ItemRestorerTest {
-    /**
-     * Clients of the binary protocol can store such items. In the text protocol, the latest possible time is
-     * T2147483647.
-     */
+    /** Clients of the binary protocol can store such an item. */
     @Test
-    void anItemThatExpiresVeryLateGetsTheLatestPossibleExpiry() throws IOException {
+    void aDateThatMeansMinusOneIsSentAsTheNextSecond() throws IOException {
         ItemRecord item = new ItemRecord(new byte[] {'k'}, 0, 4_294_967_295_000L, false, new byte[] {'v'});
         ByteArrayOutputStream sent = new ByteArrayOutputStream();
         ItemRestorer.store(item, 1_700_000_000_000L, sent::write);
-        assertThat(sent).hasToString("ms k 1 q ME F0 T2147483647\r\nv\r\n");
+        assertThat(sent).hasToString("ms k 1 q ME F0 T4294967296\r\nv\r\n");
     }
 }

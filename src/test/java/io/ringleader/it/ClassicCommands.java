@@ -13,8 +13,7 @@ final class ClassicCommands {
     private static final List<String> BAD_FLAGS = List.of("-1", "x", "1x", "+1", "1.5", "0x10", "99999999999999999999");
     private static final List<String> EXPTIMES =
             List.of("0", "0", "0", "100", "2592000", "2147483647", "-1", "2592001", "-100");
-    private static final List<String> BAD_EXPTIMES =
-            List.of("x", "1x", "2147483648", "-", "99999999999999999999", "1.5");
+    private static final List<String> BAD_EXPTIMES = List.of("x", "1x", "-", "99999999999999999999", "1.5");
     /** No value consists of white space only: see {@link Difference#WHITE_SPACE_IS_NO_NUMBER}. */
     static final List<String> VALUES = List.of(
             "",
@@ -62,7 +61,7 @@ final class ClassicCommands {
             "\\t",
             "\\x00",
             "\\r",
-            "4294967296",
+            "18446744073709551616",
             LONGEST_KEY + "k",
             "*",
             "\\xc3\\xa9");

@@ -13,6 +13,8 @@ enum Difference {
     NO_EVICTION("no-eviction"),
     REFUSED_SET_CHANGES_NOTHING("refused-set-changes-nothing"),
     ITEM_LIMIT_IS_OF_THE_VALUE("item-limit-is-of-the-value"),
+    /** Random scripts have no exptime above 2^31 - 1. */
+    DATES_AFTER_2038("dates-after-2038"),
     LONG_KEY_IN_GET("long-key-in-get"),
     LONG_LINE_GETS_AN_ERROR("long-line-gets-an-error"),
     GET_LINE_HAS_AN_END("get-line-has-an-end"),

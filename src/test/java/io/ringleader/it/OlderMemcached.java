@@ -66,7 +66,7 @@ enum OlderMemcached {
             command -> Arrays.asList(command.words).contains("-")),
     LONG_EXPTIME(
             "touch, gat and flush_all take an exptime of 64 bits",
-            "touch none 2147483648\\r\\n",
+            "touch none -2147483649\\r\\n",
             List.of("NOT_FOUND"),
             List.of("CLIENT_ERROR invalid exptime argument"),
             command -> command.words[0].matches("touch|gats?|flush_all")
@@ -122,7 +122,7 @@ enum OlderMemcached {
             command -> command.hasFlag("[^0-9A-z].*")),
     META_NUMBERS(
             "exptimes in flags have 64 bits and may have a plus, client flags are cut to 32",
-            "mg none T2147483648\\r\\n",
+            "mg none T-2147483649\\r\\n",
             List.of("EN"),
             List.of("CLIENT_ERROR bad token in command line format"),
             command -> command.hasFlag("[TNR](?!2147483647\\z)(\\+.*|-|-?\\d{10,})|F(?!4294967295\\z)\\d{10,}")),

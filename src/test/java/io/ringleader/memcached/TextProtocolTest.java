@@ -73,7 +73,8 @@ class TextProtocolTest {
         row("gat 1\r\n", FORMAT);
         row("gats 1\r\n", FORMAT);
         row("gat x a\r\n", EXPTIME);
-        row("gat 2147483648 a\r\n", EXPTIME);
+        row("gat 2147483648 a\r\n", "gat a exptime=2147483648", "end");
+        row("gat 9223372036854775808 a\r\n", EXPTIME);
         row("gat -2147483649 a\r\n", EXPTIME);
         row("gat x " + K251 + "\r\n", EXPTIME);
         row("gat 0 a " + K251 + "\r\n", FORMAT);
@@ -152,11 +153,13 @@ class TextProtocolTest {
         row("set a 0 +-1 1\r\nx\r\n", FORMAT);
         row("set a 0 1.5 1\r\nx\r\n", FORMAT);
         row("set a 0 2147483647 1\r\nx\r\n", "set a flags=0 exptime=2147483647 value=x");
-        row("set a 0 2147483648 1\r\nx\r\n", "set a flags=0 exptime=-2147483648 value=x");
-        row("set a 0 4294967296 1\r\nx\r\n", "set a flags=0 exptime=0 value=x");
-        row("set a 0 9223372036854775807 1\r\nx\r\n", "set a flags=0 exptime=-1 value=x");
+        row("set a 0 2147483648 1\r\nx\r\n", "set a flags=0 exptime=2147483648 value=x");
+        row("set a 0 4294967295 1\r\nx\r\n", "set a flags=0 exptime=-1 value=x");
+        row("set a 0 4294967296 1\r\nx\r\n", "set a flags=0 exptime=4294967296 value=x");
+        row("set a 0 -4294967295 1\r\nx\r\n", "set a flags=0 exptime=-2147483648 value=x");
+        row("set a 0 9223372036854775807 1\r\nx\r\n", "set a flags=0 exptime=253402300799 value=x");
         row("set a 0 9223372036854775808 1\r\nx\r\n", FORMAT);
-        row("set a 0 -9223372036854775808 1\r\nx\r\n", "set a flags=0 exptime=0 value=x");
+        row("set a 0 -9223372036854775808 1\r\nx\r\n", "set a flags=0 exptime=-2147483648 value=x");
         row("set a 0 -9223372036854775809 1\r\nx\r\n", FORMAT);
         row("set a 0 99999999999999999999 1\r\nx\r\n", FORMAT);
         row("set a 0 0 -\r\n\r\n", "set a flags=0 exptime=0 value=");
@@ -198,7 +201,8 @@ class TextProtocolTest {
         row("touch " + K251 + " 1\r\n", FORMAT);
         row("touch a x\r\n", EXPTIME);
         row("touch a +1\r\n", EXPTIME);
-        row("touch a 2147483648\r\n", EXPTIME);
+        row("touch a 2147483648\r\n", "touch a exptime=2147483648");
+        row("touch a 4294967295\r\n", "touch a exptime=-1");
         row("touch a 000000000001\r\n", EXPTIME);
         row("touch a noreply\r\n");
     }

@@ -19,15 +19,11 @@ final class ImportTally {
 
     private long copied;
     private long gone;
-    /** How many of the copied items expire earlier than in memcached. */
-    private long shortened;
 
     private boolean complete = true;
 
-    /** @param isShortened whether the item expires later than the cluster can be told */
-    synchronized void copied(boolean isShortened) {
+    synchronized void copied() {
         copied++;
-        shortened += isShortened ? 1 : 0;
     }
 
     synchronized void gone(long items) {
@@ -86,10 +82,6 @@ final class ImportTally {
     @Override
     public synchronized String toString() {
         return String.format(Locale.ROOT, "Items copied: %,d", copied)
-                + (shortened == 0
-                        ? ""
-                        : String.format(
-                                Locale.ROOT, " (%,d with the expiry brought forward to January 2038)", shortened))
                 + notCopied.entrySet().stream()
                         .map(reason -> String.format(
                                 Locale.ROOT,

@@ -35,8 +35,6 @@ final class ImportWorker implements Closeable {
      * the cluster may live up to a minute longer than it should.
      */
     private static final long CLUSTER_SLACK_MILLIS = 65_000;
-    /** No copy expires later than this. */
-    private static final long LATEST_MILLIS = ItemRestorer.UNIX_MAX_SECONDS * 1_000;
 
     private static final String IF_ABSENT = " ME";
     /**
@@ -129,7 +127,7 @@ final class ImportWorker implements Closeable {
                 } else if (copy.stored == null) {
                     countMissing(copy);
                 } else {
-                    tally.copied(latest(copy.stored) < copy.stored.expiresAtMillis());
+                    tally.copied();
                 }
             }
         }
@@ -201,12 +199,7 @@ final class ImportWorker implements Closeable {
         }
         return one.flags() == other.flags()
                 && Arrays.equals(one.value(), other.value())
-                && Math.abs(latest(one) - latest(other)) <= slackMillis;
-    }
-
-    /** Returns the expiry that a copy of the item gets. */
-    private static long latest(ItemRecord item) {
-        return Math.min(item.expiresAtMillis(), LATEST_MILLIS);
+                && Math.abs(one.expiresAtMillis() - other.expiresAtMillis()) <= slackMillis;
     }
 
     /** Counts an item that the cluster does not have. */

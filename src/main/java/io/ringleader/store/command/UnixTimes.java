@@ -14,6 +14,12 @@ public record UnixTimes(long senderMillis, long partitionMillis) {
     /** The exptime of a {@link Part} is a duration below this number, which is almost 32 years, or a date in 2001. */
     public static final long PART_DATES_FROM = 1_000_000_000;
 
+    /** The end of the year 9999. The text protocol brings a later date forward to this date. */
+    public static final long LATEST_SECONDS = 253_402_300_799L;
+
+    /** In the text protocol, this exptime is no date. It means -1, because some clients print -1 as an unsigned number. */
+    public static final long UNSIGNED_MINUS_ONE = 0xffff_ffffL;
+
     private static final long MILLIS_PER_SECOND = 1_000;
 
     /**

@@ -107,15 +107,13 @@ class ImportWorkerTest {
     }
 
     @Test
-    void anExpiryAfter2038IsReportedOnce() throws Exception {
-        long nowSeconds = System.currentTimeMillis() / 1_000;
-        String late = "VA 1 f0 t" + (4_000_000_000L - nowSeconds) + "\r\nx";
-        String cut = "VA 1 f0 t" + (Integer.MAX_VALUE - nowSeconds) + "\r\nx";
-        copy(List.of(late, late), List.of("EN", "HD c5"));
-        copy(List.of(late), List.of(cut, cut));
-        assertThat(tally)
-                .hasToString("Items copied: 1 (1 with the expiry brought forward to January 2038). Not copied: 1"
-                        + " already in the cluster.");
+    void anItemKeepsItsDateAfter2038() throws Exception {
+        String late = "VA 1 f0 t" + (4_000_000_000L - System.currentTimeMillis() / 1_000) + "\r\nx";
+        assertThat(copy(List.of(late, late), List.of("EN", "HD c5")))
+                .last()
+                .asString()
+                .matches("ms k 1 c ME F0 T(3999999999|40000000\\d\\d) x");
+        assertThat(tally).hasToString("Items copied: 1.");
     }
 
     @Test

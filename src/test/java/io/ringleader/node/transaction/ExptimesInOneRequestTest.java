@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.backup.ItemRestorer;
+import io.ringleader.lab.sim.MachineClock;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.Bank;
@@ -61,10 +62,11 @@ class ExptimesInOneRequestTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1L << 31, 100 * 365 * DAY_SECONDS, 1L << 32})
-    void anExptimeBeyond32BitsChangesNothing(long exptime) {
-        assertThat(client.ask(Bank.transaction("decr " + balance + " 100", "add " + key + " 0 " + exptime + " 1\r\nx")))
-                .startsWith("CLIENT_ERROR transaction line 2: the exptime must be at most 2147483647");
+    @ValueSource(strings = {"add K 0 T 1\r\nx", "touch K T"})
+    void fiftyYearsInSecondsChangeNothing(String pattern) {
+        String command = pattern.replace("T", "" + 50 * 365 * DAY_SECONDS).replace("K", key);
+        assertThat(client.ask(Bank.transaction("decr " + balance + " 100", command)))
+                .startsWith("CLIENT_ERROR transaction line 2: the exptime 1576800000 is a Unix time over a year ago");
         assertThat(client.value(balance)).isEqualTo("900");
     }
 
@@ -76,11 +78,13 @@ class ExptimesInOneRequestTest {
         for (long seconds : List.of(30 * DAY_SECONDS, 30 * DAY_SECONDS + 1, NINETY_DAYS, 999_999_999L)) {
             assertThat(secondsLeftAfter(pattern, seconds)).isBetween(seconds - 1, seconds + 1);
         }
-        assertThat(secondsLeftAfter(pattern, nowSeconds() + NINETY_DAYS)).isBetween(NINETY_DAYS - 2, NINETY_DAYS + 2);
+        for (long seconds : List.of(NINETY_DAYS, 25 * 365 * DAY_SECONDS, 100 * 365 * DAY_SECONDS)) {
+            assertThat(secondsLeftAfter(pattern, nowSeconds() + seconds)).isBetween(seconds - 2, seconds + 2);
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {-1, 1_000_000_000})
+    @ValueSource(ints = {-1, (int) (MachineClock.WALL_ORIGIN_MILLIS / 1_000 - 364 * DAY_SECONDS)})
     void anItemMayStillExpireAtOnce(int exptime) {
         client.ask(TextClient.set(key, 0, "old"));
         assertThat(client.ask(Bank.transaction(TextClient.set(key, exptime, "x"))))

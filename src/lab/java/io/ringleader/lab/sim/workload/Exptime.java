@@ -30,7 +30,7 @@ record Exptime(long number, long datesFrom) {
         PAST_DATE,
         NEAR_DATE,
         FAR_DATE,
-        /** Only for a transaction in one request, which may refuse such a number, but must not cut it. */
+        /** A date after January 2038, which memcached would cut. */
         BEYOND_32_BITS;
 
         /** @param nowSeconds the Unix time by the clock of the client */
@@ -43,7 +43,7 @@ record Exptime(long number, long datesFrom) {
                 case PAST_DATE -> pick(random, LATE_DATES_FROM, nowSeconds - DAY_SECONDS, nowSeconds - 10, nowSeconds);
                 case NEAR_DATE -> nowSeconds + pick(random, 2L, 5L, 100L, DAY_SECONDS, 30 * DAY_SECONDS);
                 case FAR_DATE -> nowSeconds + pick(random, 31L, 90L, 3_650L) * DAY_SECONDS;
-                case BEYOND_32_BITS -> pick(random, 1L << 31, 36_500 * DAY_SECONDS, (1L << 32) + 60);
+                case BEYOND_32_BITS -> pick(random, 1L << 31, 36_500 * DAY_SECONDS, (1L << 32) + 60, 250_000_000_000L);
             };
         }
     }
@@ -59,6 +59,11 @@ record Exptime(long number, long datesFrom) {
 
     double longestMillis(WallTimes wall) {
         return millis(wall.lowestMillis() - ROUNDING_MILLIS);
+    }
+
+    /** Returns whether this may have been a date over a year ago, which a transaction in one request refuses. */
+    boolean mayBeLongPast(WallTimes wall) {
+        return number >= datesFrom && shortestMillis(wall) < -365 * DAY_SECONDS * 1_000;
     }
 
     private double millis(double wallMillis) {

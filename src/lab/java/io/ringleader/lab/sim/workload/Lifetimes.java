@@ -145,7 +145,7 @@ final class Lifetimes extends PausingClients<SimCluster> {
                 judge(life, 0, read);
                 limitLives();
             } else {
-                requireReason(life);
+                requireReason(life, wall);
                 ages.end(age);
             }
             rest(client);
@@ -158,13 +158,13 @@ final class Lifetimes extends PausingClients<SimCluster> {
             return reads && millis > 0 ? millis + age.setbackMillis() : millis;
         }
 
-        /** A request may miss the item that was just stored only if this item has expired. Only an expired name or a huge number is a mistake. */
-        private void requireReason(Life life) {
+        /** A request may miss the item that was just stored only if this item has expired. Only an expired name or a date over a year ago is a mistake. */
+        private void requireReason(Life life, WallTimes wall) {
             boolean mayBeOver = write.verb().keepsExpiry() && age.most() >= life.shortestMillis;
             boolean isRefused = answers.contains("NOT_STORED")
                     && (!write.verb().needsItem() || answers.get(0).equals("STORED"));
             boolean isNameOver = write.verb() == Verb.ONCE && life.shortestMillis <= 0;
-            boolean mayBeMistaken = isNameOver || exptime.number() > Integer.MAX_VALUE;
+            boolean mayBeMistaken = isNameOver || (!write.verb().keepsExpiry() && exptime.mayBeLongPast(wall));
             boolean isMistaken =
                     !mayBeMistaken && answers.stream().anyMatch(answer -> answer.startsWith("CLIENT_ERROR"));
             if (write.frame() == Frame.ONE_REQUEST && (isMistaken || (isRefused && !mayBeOver))) {

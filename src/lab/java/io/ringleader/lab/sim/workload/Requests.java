@@ -76,8 +76,10 @@ final class Requests {
      * it is a transaction, which must treat flags, expiry and marks as the plain command does.
      */
     private ClientRequest line(Kind kind, Key key, Command command, String text) {
-        // A transaction takes this date for a duration, unlike the model. Lifetimes checks that rule.
-        boolean hasEarlyDate = command.equals(Command.touch(Draw.FIRST_UNIX_TIME));
+        // Unlike the model, a transaction takes the first date for a duration, and refuses the second. Lifetimes checks
+        // these rules.
+        boolean hasEarlyDate = command.equals(Command.touch(Draw.FIRST_UNIX_TIME))
+                || command.equals(Command.touch(Exptime.LATE_DATES_FROM));
         if (UPDATES.contains(kind) && !hasEarlyDate && draw.oneIn(4)) {
             String bytes = TextClient.transaction(text + "\r\n") + "\r\n";
             return new ClientRequest(kind.toString(), List.of(key), command, bytes, Form.VERDICT, null, false);

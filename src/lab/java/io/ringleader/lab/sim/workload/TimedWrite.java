@@ -53,7 +53,6 @@ record TimedWrite(Frame frame, Verb verb, Exptime.Kind kind) {
                 }
             }
         }
-        all.removeIf(write -> write.kind == Exptime.Kind.BEYOND_32_BITS && !write.hasRuleOfRequests());
         return all;
     }
 
