@@ -470,6 +470,7 @@ class ArchitectureTest {
                         "io.ringleader.storage.disk.GradualDeletion",
                         "io.ringleader.storage.DataDirectory",
                         "io.ringleader.config.TextFile",
+                        "io.ringleader.loop.SystemClock",
                         "io.ringleader.net.tcp.LocalSockets",
                         "io.ringleader.lab.sim.workload.Backups",
                         "io.ringleader.driver.",

@@ -1,5 +1,6 @@
 package io.ringleader.backup;
 
+import io.ringleader.loop.Clock;
 import io.ringleader.net.peer.LogEnd;
 import io.ringleader.node.persist.NodesFile;
 import io.ringleader.node.persist.SnapshotKeeper;
@@ -8,6 +9,7 @@ import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.PersistentState;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.ClockFile;
 import io.ringleader.storage.NextFiles;
 import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.Disk;
@@ -58,6 +60,7 @@ public class StoppedNode implements Closeable {
     /** How many partitions share one sequence of cas ids, so that no two of them give the same id. */
     private final int partitionsWithCas;
 
+    private final Optional<ClockFile> clockFile;
     private final List<String> oldDirectories;
 
     private final NodeLoader.Seen seen;
@@ -99,6 +102,7 @@ public class StoppedNode implements Closeable {
         this.seen = seen;
         this.partitionsWithCas = partitionsWithCas.applyAsInt(seen);
         oldDirectories = new NextFiles(disk).oldDirectories();
+        clockFile = ClockFile.read(disk);
         logEnds = NodesFile.read(disk).logEnds();
         snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, this.partitionsWithCas);
         trash = TrashedReplica.allIn(disk, Trash.DIRECTORY);
@@ -283,6 +287,23 @@ public class StoppedNode implements Closeable {
     }
 
     /**
+     * Returns the present time of the partition, if the node has noted it by this clock at the end of its log; otherwise 0.
+     *
+     * @param store a state that this node has loaded
+     */
+    public long notedMillis(PartitionStore store, Clock clock) {
+        End end = end(store.partition());
+        ClockFile.Position last = new ClockFile.Position(end.index(), end.term(), store.stateTimeMillis());
+        return clockFile.stream()
+                .flatMap(file -> file.notesFor(seen.cluster().clusterId(), clock).stream())
+                .filter(note ->
+                        note.partition() == store.partition() && note.position().equals(last))
+                .mapToLong(note -> Math.floorDiv(clock.monotonicNanos(), Clock.NANOS_PER_MILLI) + note.aheadMillis())
+                .findFirst()
+                .orElse(0);
+    }
+
+    /**
      * Loads the snapshot of the partition and applies its log up to this index. The node must have a replica of the
      * partition.
      */
@@ -329,8 +350,7 @@ public class StoppedNode implements Closeable {
     }
 
     /**
-     * Passes all items to the taker. The time of a partition stands still while its node is stopped, so each item has
-     * as much time left as when the node stopped.
+     * Passes all items to the taker. Each item has as much time left as at the last time stamp of the store.
      *
      * @param wallMillis the current Unix time. Each record says when its item expires: at this time plus the time that
      *     the item has left

@@ -1,5 +1,7 @@
 package io.ringleader.loop;
 
+import java.util.Optional;
+
 /**
  * The time that a node sees: real in production, simulated in tests. Any thread may call it.
  *
@@ -13,6 +15,14 @@ public interface Clock {
 
     /** Nanoseconds since an arbitrary origin, never decreasing. */
     long monotonicNanos();
+
+    /**
+     * Names the origin of the monotonic clock, in one line; empty if it is unknown. Two processes can compare their
+     * readings only if their origins have the same name.
+     */
+    default Optional<String> monotonicOrigin() {
+        return Optional.empty();
+    }
 
     /** Milliseconds since the Unix epoch, as this machine believes. */
     long wallMillis();

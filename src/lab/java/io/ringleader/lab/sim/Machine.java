@@ -10,6 +10,7 @@ import io.ringleader.raft.Message.InstallSnapshot;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.raft.StepObserver;
+import io.ringleader.storage.ClockFile;
 import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.DamagedFiles;
 import io.ringleader.storage.DataDirectory;
@@ -130,6 +131,11 @@ final class Machine {
             IntFunction<StepObserver> observers)
             throws IOException {
         starts++;
+        if (clock.hasJumped()) {
+            ClockFile.read(disk.copy(0))
+                    .filter(file -> clock.monotonicOrigin().equals(Optional.of(file.origin())))
+                    .ifPresent(file -> clock.onStart(file.monotonicNanos()));
+        }
         process = world.process(host, clock::trueNanosOf);
         process.clock = clock;
         isProcessUnaware = hasSoleVoterLog();
@@ -277,6 +283,12 @@ final class Machine {
         });
     }
 
+    /** Called when the process has ended. */
+    void losePower() {
+        disk.powerLoss();
+        clock.reboot();
+    }
+
     /** Returns whether the failure of a loop was caused by the disk. */
     static boolean isOfItsDisk(Throwable cause) {
         for (Throwable each = cause; each != null; each = each.getCause()) {
@@ -309,7 +321,7 @@ final class Machine {
                 throw e;
             }
         } catch (MemoryDisk.PowerLost e) {
-            disk.powerLoss();
+            losePower();
         }
         disk.killProcess();
     }

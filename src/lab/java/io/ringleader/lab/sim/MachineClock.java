@@ -3,6 +3,7 @@ package io.ringleader.lab.sim;
 import io.ringleader.loop.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The two clocks of one machine. Both can run too fast or too slow. The monotonic clock stands still while the machine
@@ -12,6 +13,12 @@ import java.util.List;
 public final class MachineClock implements Clock {
     /** The Unix time at the beginning of the world. */
     public static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
+
+    /** A real clock begins again at a reboot. This clock moves ahead instead, because a note would then end locks early. */
+    private static final long REBOOT_NANOS = 3_600_000 * NANOS_PER_MILLI;
+
+    /** A jump of the monotonic clock, and the reading before the jump. */
+    private record Jump(long fromNanos, long millis) {}
 
     /** The lowest and the highest time that a wall clock has shown. */
     public record WallTimes(long lowestMillis, long highestMillis) {}
@@ -35,6 +42,9 @@ public final class MachineClock implements Clock {
 
     private final VirtualWorld world;
     private final List<Watch> watches = new ArrayList<>();
+    private final List<Jump> jumpsSinceBoot = new ArrayList<>();
+    private final String machine;
+    private int reboots;
     private double rate = 1;
     /** The true time when the rate was last changed. */
     private long trueNanos;
@@ -49,15 +59,40 @@ public final class MachineClock implements Clock {
 
     private boolean asleep;
     private long asleepSinceNanos;
-    /** A node counts at most 3 s of each jump, see docs/guarantees.md. This is the sum of these limits. */
+    /** A node counts at most 3 s of each jump, see docs/guarantees.md. This is the sum of these limits and of {@link #onStart}. */
     long jumpedMillis;
 
     private long offsetMillis;
     private boolean frozen;
     private long frozenMillis;
 
-    MachineClock(VirtualWorld world) {
+    MachineClock(VirtualWorld world, String machine) {
         this.world = world;
+        this.machine = machine;
+    }
+
+    @Override
+    public Optional<String> monotonicOrigin() {
+        return Optional.of("boot " + reboots + " of " + machine);
+    }
+
+    /** Gives the monotonic clock another origin. No process may run. */
+    void reboot() {
+        reboots++;
+        aheadNanos += REBOOT_NANOS;
+        jumpsSinceBoot.clear();
+    }
+
+    /** Called when a node starts. The node cannot tell the jumps since its last note from the time of its stop. */
+    void onStart(long notedNanos) {
+        jumpedMillis += jumpsSinceBoot.stream()
+                .filter(jump -> jump.fromNanos >= notedNanos)
+                .mapToLong(Jump::millis)
+                .sum();
+    }
+
+    boolean hasJumped() {
+        return !jumpsSinceBoot.isEmpty();
     }
 
     @Override
@@ -117,6 +152,7 @@ public final class MachineClock implements Clock {
 
     /** Lets the monotonic clock jump ahead, as when a virtual machine is moved. */
     public void jumpAhead(long millis) {
+        jumpsSinceBoot.add(new Jump(monotonicNanos(), millis));
         aheadNanos += millis * NANOS_PER_MILLI;
         jumpedMillis += 3_000;
     }

@@ -69,7 +69,7 @@ public final class SecondProcess {
         this.cluster = cluster;
         cluster.note("a second process starts as node " + id);
         VirtualWorld world = cluster.world();
-        machine = new Machine(id, disk, new MachineClock(world), cluster.options(), file);
+        machine = new Machine(id, disk, new MachineClock(world, "a second machine"), cluster.options(), file);
         IntFunction<StepObserver> observers = partition -> {
             if (!mayHaveReplicas) {
                 kill();

@@ -87,7 +87,7 @@ public class SimCluster implements Target {
         tracing = new Tracing(recorder, world, config, options, seed);
         for (int id = 1; id <= options.nodes + options.spares; id++) {
             MemoryDisk disk = new MemoryDisk(world.random().nextLong());
-            Machine machine = new Machine(id, disk, new MachineClock(world), options, config);
+            Machine machine = new Machine(id, disk, new MachineClock(world, host(id)), options, config);
             machine.generation = newest();
             machine.inUse = id <= options.nodes;
             machines.put(id, machine);
@@ -253,7 +253,7 @@ public class SimCluster implements Target {
                 "loop " + loop + ": " + cause);
         machine.process.kill();
         if (cause instanceof MemoryDisk.PowerLost) {
-            machine.disk.powerLoss();
+            machine.losePower();
         } else if (machine.isExcused() && Machine.isOfItsDisk(cause)) {
             machine.disk.killProcess();
             whenEndedByDisk.accept(machine.id);
@@ -321,7 +321,7 @@ public class SimCluster implements Target {
         tracing.life(id, Phase.CRASH, "");
         Machine machine = machines.get(id);
         machine.process.kill();
-        machine.disk.powerLoss();
+        machine.losePower();
     }
 
     /**
@@ -504,6 +504,9 @@ public class SimCluster implements Target {
      */
     public void moveMachine(int id) {
         machines.get(id).replaced++;
+        if (!isUp(id)) {
+            clock(id).reboot();
+        }
     }
 
     /** Returns the id and the addresses of the machine. */

@@ -73,7 +73,7 @@ public final class SimProxy {
         address = new HostPort("127.0.1.1", FIRST_PORT + number);
         VirtualWorld world = cluster.world();
         process = world.process(host);
-        clock = new MachineClock(world);
+        clock = new MachineClock(world, "a proxy");
         process.onLoopFailure((name, cause) -> {
             throw cluster.failure("The loop of " + host + " failed", cause);
         });

@@ -23,6 +23,7 @@ import io.ringleader.lab.sim.workload.Clients;
 import io.ringleader.lab.sim.workload.Crowd;
 import io.ringleader.lab.sim.workload.Ears;
 import io.ringleader.lab.sim.workload.ImpatientClients;
+import io.ringleader.lab.sim.workload.LongStop;
 import io.ringleader.lab.sim.workload.MixedWorkload;
 import io.ringleader.lab.sim.workload.OldLocks;
 import io.ringleader.lab.sim.workload.OvertakenReads;
@@ -193,6 +194,7 @@ public final class Simulation {
                     case STORM -> runStorm();
                 }
                 requireRest();
+                requireTimeInStop();
                 requireDurability();
                 requireFlushUndo();
                 runLastPhase();
@@ -478,6 +480,12 @@ public final class Simulation {
             }
             cluster.probe(cluster.leaderOf(partition)).transferLeadership(partition, heir);
             cluster.world().runUntil(() -> cluster.leaderOf(partition) == heir, TRANSFER_MILLIS);
+        }
+    }
+
+    private void requireTimeInStop() {
+        if (random.nextInt(4) == 0) {
+            new LongStop(scene, random, coverage).run(this::start);
         }
     }
 

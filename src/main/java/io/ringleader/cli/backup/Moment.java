@@ -3,6 +3,7 @@ package io.ringleader.cli.backup;
 import io.ringleader.backup.BackupWriter;
 import io.ringleader.backup.StoppedNode;
 import io.ringleader.backup.TrashedReplica;
+import io.ringleader.loop.SystemClock;
 import io.ringleader.store.PartitionStore;
 import java.io.IOException;
 
@@ -23,10 +24,14 @@ record Moment(Loader loader, StoppedNode node, long nowMillis, boolean isSure) {
         return new Moment(replica::load, null, 0, false);
     }
 
-    /** Writes the loaded state. Each time to live is shortened by the time between the moment and the end of the log. */
+    /**
+     * Writes the loaded state. Each time to live is shortened by the time between the moment and the end of the log, and by
+     * the time since the stop of the node, if that is known.
+     */
     void write(PartitionStore store, BackupWriter backup) throws IOException {
         backup.beginPartition(store.partition(), store.appliedIndex(), store.lastCas());
-        long thenMillis = System.currentTimeMillis() - Math.max(0, nowMillis - store.stateTimeMillis());
+        long latestMillis = Math.max(nowMillis, node == null ? 0 : node.notedMillis(store, SystemClock.INSTANCE));
+        long thenMillis = System.currentTimeMillis() - Math.max(0, latestMillis - store.stateTimeMillis());
         if (node == null) {
             StoppedNode.readItems(store, backup::items, store.stateTimeMillis() - thenMillis);
         } else {

@@ -3,6 +3,7 @@ package io.ringleader.node.apply;
 import io.ringleader.loop.Clock;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
+import io.ringleader.storage.ClockFile.Position;
 import io.ringleader.store.command.CommandBatch;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
@@ -12,10 +13,11 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * monotonic clock since the entry arrived. A leader stamps its entries with the result. So the time continues under a new leader. It only
  * loses the short time that the last entry took to arrive over the network.
  *
- * <p>Items may expire late. Suppose a client holds a lock for 60 s, and all nodes restart after 50 s. The nodes then
+ * <p>Items may expire late. Suppose a client holds a lock for 60 s, and all machines reboot after 50 s. The nodes then
  * know only the last time stamp, for example from second 45. So the lock is held for some seconds too long. While
  * something can expire, a partition gets a new time stamp at least every {@link #STAMP_MILLIS}, which limits the delay.
- * Items expire early only if the monotonic clock jumps forward, and then by at most 3 s for each jump.
+ * Items expire early only if the monotonic clock jumps forward, and then by at most 3 s for each jump. But if a node
+ * is stopped without a reboot, its {@link Downtime} counts in full, with all jumps.
  *
  * <p>The store loop sets the times, and any thread may read them.
  */
@@ -50,14 +52,21 @@ public final class PartitionTimes {
         }
     }
 
+    /** The time that a replica has when it has applied its log up to this position, see {@link Downtime}. */
+    record Noted(Position position, Stamp time) {}
+
     private final Clock clock;
     private final AtomicReferenceArray<Stamp> stamps;
+    /** By partition: the last entry with a stamp that has arrived; null if there is none. The raft loop sets it. */
+    private final AtomicReferenceArray<Noted> arrivals;
+
     private volatile Reading reading;
 
     public PartitionTimes(int partitions, Clock clock) {
         this.clock = clock;
         reading = new Reading(clock.monotonicNanos(), 0);
         stamps = new AtomicReferenceArray<>(partitions);
+        arrivals = new AtomicReferenceArray<>(partitions);
         for (int partition = 0; partition < partitions; partition++) {
             restored(partition, BEGIN_MILLIS);
         }
@@ -65,12 +74,13 @@ public final class PartitionTimes {
 
     /**
      * Reads the monotonic clock. The store loop and the raft loop both call this at least every second, so the time
-     * continues while one of these loops hangs.
+     * continues while one of these loops hangs. Returns the reading.
      */
-    public synchronized void readClock() {
+    public synchronized long readClock() {
         // Suppose the clock were read twice, with a pause of the process in between: the pause would count twice.
         long nowNanos = clock.monotonicNanos();
         reading = new Reading(nowNanos, passedNanos(reading, nowNanos));
+        return nowNanos;
     }
 
     private static long passedNanos(Reading last, long nowNanos) {
@@ -83,9 +93,15 @@ public final class PartitionTimes {
         return entry.type() == EntryType.COMMANDS && entry.length() > 0;
     }
 
-    /** Returns the stamp of an entry that has just arrived. */
-    public Stamp arrived(Entry entry) {
-        return new Stamp(CommandBatch.timeMillis(entry.bytes(), entry.offset()), passedMillis());
+    /** Called when an entry with a stamp arrives in the log. Returns the stamp. */
+    public Stamp arrived(int partition, Entry entry) {
+        Stamp stamp = new Stamp(CommandBatch.timeMillis(entry.bytes(), entry.offset()), passedMillis());
+        arrivals.setRelease(partition, new Noted(new Position(entry.index(), entry.term(), stamp.timeMillis), stamp));
+        return stamp;
+    }
+
+    Noted lastArrival(int partition) {
+        return arrivals.get(partition);
     }
 
     /** Returns how long this process has run. */
@@ -96,6 +112,30 @@ public final class PartitionTimes {
     /** The time of the partition now. */
     public long millis(int partition) {
         return stamps.get(partition).timeMillis(passedMillis());
+    }
+
+    Stamp stamp(int partition) {
+        return stamps.get(partition);
+    }
+
+    /** Returns how much this time is ahead of the monotonic clock, rounded down. Only a gap changes the result. */
+    long aheadOfMonotonicMillis(Stamp stamp) {
+        Reading last = reading;
+        return stamp.timeMillis(Math.floorDiv(last.passedNanos - last.monotonicNanos, Clock.NANOS_PER_MILLI));
+    }
+
+    /** Returns the time that is now this much ahead of the monotonic clock. */
+    Stamp stampAhead(long aheadMillis) {
+        long monotonicMillis = Math.floorDiv(readClock(), Clock.NANOS_PER_MILLI);
+        return new Stamp(monotonicMillis + aheadMillis, passedMillis());
+    }
+
+    /** Continues with the time that an earlier process has noted, unless the partition is further already. */
+    void resumed(int partition, Stamp noted) {
+        long passedMillis = passedMillis();
+        if (noted.timeMillis(passedMillis) > stamp(partition).timeMillis(passedMillis)) {
+            stamps.set(partition, noted);
+        }
     }
 
     /** How much the time of the partition is ahead of the wall clock of this node. */

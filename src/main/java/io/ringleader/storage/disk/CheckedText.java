@@ -61,6 +61,16 @@ public final class CheckedText {
      * @throws DiskFullException if there is no space; then the file is unchanged
      */
     public static void replace(Disk disk, String path, String lines) throws IOException {
+        replace(disk, path, lines, true);
+        disk.syncDirectory(path.contains("/") ? path.substring(0, path.lastIndexOf('/')) : "");
+    }
+
+    /** Like {@link #replace(Disk, String, String)}, but a power loss may leave the file old or damaged. */
+    public static void replaceWithoutSync(Disk disk, String path, String lines) throws IOException {
+        replace(disk, path, lines, false);
+    }
+
+    private static void replace(Disk disk, String path, String lines, boolean syncs) throws IOException {
         byte[] bytes = withCrc(lines).getBytes(StandardCharsets.UTF_8);
         if (bytes.length > MAX_BYTES) {
             throw new IllegalArgumentException("The file " + disk.describe(path) + " would have " + bytes.length
@@ -72,10 +82,11 @@ public final class CheckedText {
         }
         try (DiskFile file = disk.create(temporary)) {
             file.write(0, ByteBuffer.wrap(bytes));
-            file.sync();
+            if (syncs) {
+                file.sync();
+            }
         }
         disk.rename(temporary, path);
-        disk.syncDirectory(path.contains("/") ? path.substring(0, path.lastIndexOf('/')) : "");
     }
 
     /**

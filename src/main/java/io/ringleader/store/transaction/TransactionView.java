@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.ItemAttributes;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Options;
 import io.ringleader.store.command.Part;
@@ -55,11 +56,12 @@ public final class TransactionView {
      * What the transaction has found when it first read a key.
      *
      * @param digest the {@link Part#digest} of the item
+     * @param expiresAtMillis the expiry of the item, as a time of its partition
      * @param aheadMillis how much the time of the key's partition is ahead of the view's time
      */
-    private record Look(Seen seen, long digest, long aheadMillis) {}
+    private record Look(Seen seen, long digest, long expiresAtMillis, long aheadMillis) {}
 
-    private static final Look UNSEEN = new Look(Seen.NOTHING, 0, 0);
+    private static final Look UNSEEN = new Look(Seen.NOTHING, 0, 0, 0);
     private static final long MILLIS_PER_SECOND = 1_000;
 
     private final Items items;
@@ -103,12 +105,12 @@ public final class TransactionView {
         Look before = looks.get(text(key));
         if (before != null) {
             if (before.seen == Seen.NOTHING) {
-                looks.put(text(key), new Look(Seen.TIME, 0, aheadMillis));
+                looks.put(text(key), new Look(Seen.TIME, 0, 0, aheadMillis));
             }
         } else if (result.code() == Result.MISS) {
-            looks.put(text(key), new Look(Seen.ABSENT, 0, aheadMillis));
+            looks.put(text(key), new Look(Seen.ABSENT, 0, 0, aheadMillis));
         } else {
-            looks.put(text(key), new Look(Seen.ITEM, Part.digest(result), aheadMillis));
+            looks.put(text(key), new Look(Seen.ITEM, Part.digest(result), result.expiresAtMillis(), aheadMillis));
             items.put(draft.begin(key, 0, key.length, items.timeMillis())
                     .value(result.buffer(), result.valueOffset(), result.valueLength())
                     .clientFlags(result.clientFlags())
@@ -174,14 +176,20 @@ public final class TransactionView {
         return moved(item.expiresAtMillis(), look.aheadMillis);
     }
 
+    /**
+     * Sends a new expiry as a client would send it, so that the leader counts it by its own time. Suppose the replica that
+     * has answered the read has just restarted, and is an hour behind: by its time, a new lock would end at once. Only an
+     * item with the marks or the chosen cas id of a meta command needs an exact copy even then.
+     */
     private void store(Item item, Look look, Part part) {
-        if (look.seen == Seen.NOTHING) {
-            // The transaction has not read the key, so the time of its partition is unknown here. Therefore the part
-            // has an exptime as a client would send it.
+        boolean hasOwnCas = Long.compareUnsigned(item.cas(), OWN_CAS) >= 0;
+        boolean isPlain = hasOwnCas && (item.attributes() & ~ItemAttributes.NO_NAME) == 0;
+        if (look.seen == Seen.NOTHING || (isPlain && expiryThere(item, look) != look.expiresAtMillis)) {
             item.storeBy(part, exptime(item));
+        } else if (look.seen == Seen.ITEM && item.digest(look.expiresAtMillis) == look.digest) {
+            part.touch(exptime(item));
         } else {
-            long cas = Long.compareUnsigned(item.cas(), OWN_CAS) >= 0 ? 0 : item.cas();
-            item.storeExactlyBy(part, expiryThere(item, look), cas);
+            item.storeExactlyBy(part, expiryThere(item, look), hasOwnCas ? 0 : item.cas());
         }
     }
 

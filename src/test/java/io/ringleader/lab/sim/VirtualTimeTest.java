@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the time in a simulated world, with clocks that drift, jump and stop, and processes that pause. */
 class VirtualTimeTest {
     private final VirtualWorld world = new VirtualWorld(1, 0);
-    private final MachineClock clock = new MachineClock(world);
+    private final MachineClock clock = new MachineClock(world, "node1");
 
     @Test
     void aClockThatRunsTwiceAsFastHasItsTimersInHalfTheTime() {

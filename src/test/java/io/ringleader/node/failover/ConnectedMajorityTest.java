@@ -305,7 +305,7 @@ class ConnectedMajorityTest {
     /** Only this candidate has the whole log. Its vote took long, but the disk of the other voter is fast. */
     @Test
     void aCandidateWhoseDiskHasHungCampaignsAgainSoon() {
-        OneThreadCluster cluster = settled(1, options -> options.partitions = 1);
+        OneThreadCluster cluster = settled(2, options -> options.partitions = 1);
         int leader = cluster.leaderOf(0);
         int candidate = cluster.otherThan(leader);
         int other = cluster.otherThan(leader, candidate);

@@ -32,7 +32,7 @@ class ProxyZoneTest {
     private int near;
 
     private void start(Mode reads) {
-        cluster = OneThreadCluster.forProxies(1, options -> {
+        cluster = OneThreadCluster.forProxies(3, options -> {
             options.partitions = PARTITIONS;
             options.zones = 3;
             options.spares = 1;
