@@ -114,6 +114,12 @@ public final class PartitionTimes {
         return stamps.get(partition).timeMillis(passedMillis());
     }
 
+    /** Like {@link #millis}, but also says how long this process has run. */
+    public Stamp now(int partition) {
+        long passedMillis = passedMillis();
+        return new Stamp(stamp(partition).timeMillis(passedMillis), passedMillis);
+    }
+
     Stamp stamp(int partition) {
         return stamps.get(partition);
     }

@@ -68,6 +68,6 @@ public final class Proposal {
         return requests;
     }
 
-    /** A read to be served from the store. {@code nowMillis} is the time of the partition when the read arrived. */
-    public record ReadWork(BatchRequest request, long nowMillis) {}
+    /** A read to be served from the store. {@code arrival} is the time of the partition when the read arrived. */
+    public record ReadWork(BatchRequest request, PartitionTimes.Stamp arrival) {}
 }

@@ -126,10 +126,13 @@ public final class StoreReads {
 
     /**
      * The time may have gone back since the read arrived. Suppose a new leader, whose time is 10 s behind, has stored
-     * an item meanwhile: with the earlier time, the item would seem to be 10 s old.
+     * an item meanwhile: with the earlier time, the item would seem to be 10 s old. The time may also have leapt ahead,
+     * because a restarted replica has counted its {@link Downtime} meanwhile.
      */
     private long timeOf(ReadWork read) {
-        return Math.min(read.nowMillis(), times.millis(read.request().partition()));
+        int partition = read.request().partition();
+        long correctedMillis = times.stamp(partition).timeMillis(read.arrival().passedMillis());
+        return Math.min(Math.max(read.arrival().timeMillis(), correctedMillis), times.millis(partition));
     }
 
     private Served read(PartitionStore store, BatchRequest request, long nowMillis, ReadKeys byLease, long sinceIndex) {

@@ -139,7 +139,7 @@ public final class ReplicaReads {
             Marks.reached("the holder of a read lease has an entry that may change the key");
             return false;
         }
-        ReadWork read = new ReadWork(request, group.proposals.timeMillis());
+        ReadWork read = group.proposals.timed(request);
         Runnable otherwise = () -> loop.execute(() -> askRaft(request));
         long passed = group.cursor.passed();
         applyQueue.add(store -> {
@@ -191,7 +191,7 @@ public final class ReplicaReads {
             // reads of each node here.
             group.proposals.keepEarly(request).ifPresent(this::refuseAsBusy);
         } else {
-            ReadWork read = new ReadWork(request, group.proposals.timeMillis());
+            ReadWork read = group.proposals.timed(request);
             long nowNanos = clock.monotonicNanos();
             if (!leases.equals(Leases.NONE) || !rounds.add(group, read, nowNanos)) {
                 group.read(read, nowNanos);

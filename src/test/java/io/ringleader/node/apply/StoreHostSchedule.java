@@ -180,8 +180,8 @@ public final class StoreHostSchedule {
         ByteWriter commands = new ByteWriter();
         CommandWriter.get(commands, key.getBytes(StandardCharsets.US_ASCII), 0, key.length());
         BatchRequest request = new BatchRequest(1, ++requests, PARTITION, false, 1, commands.toByteArray());
-        ReadWork work = new ReadWork(request, partitionMillis());
-        expected.put(request.id(), valueAt(submitted, key, work.nowMillis()));
+        ReadWork work = new ReadWork(request, new PartitionTimes.Stamp(partitionMillis(), host.times.passedMillis()));
+        expected.put(request.id(), valueAt(submitted, key, work.arrival().timeMillis()));
         storeLoop.execute(() -> host.reads.serve(work));
     }
 

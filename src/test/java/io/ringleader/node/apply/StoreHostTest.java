@@ -110,7 +110,7 @@ class StoreHostTest {
     }
 
     private void applyFirst(int partition, byte[] batch) {
-        Entry entry = new Entry(1, 1, EntryType.COMMANDS, Command.stamped(batch, world.wallMillis()));
+        Entry entry = new Entry(1, 1, EntryType.COMMANDS, Command.stamped(batch, host.times.millis(partition)));
         host.apply(
                 partition, List.of(new Committed(entry, null)), new PartitionTimes.Stamp(0, host.times.passedMillis()));
     }
@@ -161,7 +161,7 @@ class StoreHostTest {
     private void read(int partition, long requestId) {
         byte[] get = Command.encode(List.of(Command.get("k")));
         BatchRequest request = new BatchRequest(1, requestId, partition, false, 1, get);
-        host.reads.serve(new ReadWork(request, world.wallMillis()));
+        host.reads.serve(new ReadWork(request, host.times.now(request.partition())));
     }
 
     /** Applies a command that node 2 has relayed. The request has the index as its id. */

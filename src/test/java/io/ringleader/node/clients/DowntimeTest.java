@@ -112,6 +112,24 @@ class DowntimeTest {
         assertThat(secondsLeft()).isBetween(536L, 540L);
     }
 
+    /** The read reaches the follower before the follower has applied the noted entry. */
+    @Test
+    void theFirstReadAtAFollowerFindsNoExpiredCode() {
+        begin(3);
+        lock(10);
+        killAllFor(25_000);
+        cluster.start();
+        cluster.runUntil(
+                () -> cluster.nodes().stream()
+                        .anyMatch(node -> cluster.raft(node).isLeader()),
+                5_000,
+                "a node leads");
+        int follower = cluster.otherThan(cluster.leaderOf(0));
+        assertThat(cluster.raft(follower).commitIndex()).isZero();
+        cluster.stallLoop(follower, "store", 100);
+        assertThat(cluster.client(follower).ask("get lock")).isEqualTo("END");
+    }
+
     @Test
     void aStartWithoutAQuorumKeepsTheNotes() {
         begin(3);

@@ -6,6 +6,7 @@ import io.ringleader.gateway.BatchRequest;
 import io.ringleader.gateway.BatchResult;
 import io.ringleader.lab.script.MessageText;
 import io.ringleader.node.apply.PartitionTimes;
+import io.ringleader.node.apply.PartitionTimes.Stamp;
 import io.ringleader.node.apply.Proposal;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.persist.DiskSpace;
@@ -286,7 +287,7 @@ class RaftHostTest extends RaftHostHarness {
         BatchRequest last = ask(write(885));
         assertThat(statusOf(last)).as("it fits exactly").isNull();
         BatchRequest read = read();
-        onLoop(() -> host.onTickNeeded(PARTITION, new ReadWork(read, 1), Long.MAX_VALUE / 4));
+        onLoop(() -> host.onTickNeeded(PARTITION, new ReadWork(read, Stamp.NONE), Long.MAX_VALUE / 4));
         assertThat(statusOf(read)).isEqualTo(BatchResult.Status.BUSY);
     }
 
@@ -298,7 +299,7 @@ class RaftHostTest extends RaftHostHarness {
             BatchRequest read = read();
             reads.add(read);
             long timeMillis = Long.MAX_VALUE / 4 + i; // each read needs an entry of its own
-            onLoop(() -> host.onTickNeeded(PARTITION, new ReadWork(read, 1), timeMillis));
+            onLoop(() -> host.onTickNeeded(PARTITION, new ReadWork(read, Stamp.NONE), timeMillis));
         }
         assertThat(reads)
                 .extracting(this::statusOf)

@@ -8,6 +8,7 @@ import io.ringleader.gateway.BatchRequest;
 import io.ringleader.gateway.BatchResult.Status;
 import io.ringleader.memcached.TextReplies;
 import io.ringleader.node.ClientSide;
+import io.ringleader.node.apply.PartitionTimes.Stamp;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.status.RaftStatistics;
@@ -230,7 +231,7 @@ class UncommittedTest extends RaftHostHarness {
         leadBoth();
         fillTheRest();
         BatchRequest read = read();
-        onLoop(() -> host.onTickNeeded(other.partition, new ReadWork(read, 1), Long.MAX_VALUE / 4));
+        onLoop(() -> host.onTickNeeded(other.partition, new ReadWork(read, Stamp.NONE), Long.MAX_VALUE / 4));
         assertThat(statusOf(read)).isEqualTo(Status.BUSY);
     }
 
