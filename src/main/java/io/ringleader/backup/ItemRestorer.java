@@ -12,6 +12,12 @@ public final class ItemRestorer {
     /** The longest time to live that can be sent as a duration. The protocol treats a greater number as a Unix time. */
     private static final long RELATIVE_MAX_SECONDS = 30 * 86_400;
 
+    /**
+     * The cas id of a stale item between the two commands that store it and mark it. No partition gives out so high an id, so the
+     * mark hits no value of a client. All restores use the same id, so a repeated restore adds a mark that is still missing.
+     */
+    private static final long UNMARKED_CAS = 0x7A1E_57A1_E57A_1E57L;
+
     /** A connection to a node. */
     public interface Connection {
         void send(byte[] bytes) throws IOException;
@@ -20,18 +26,19 @@ public final class ItemRestorer {
     private ItemRestorer() {}
 
     /**
-     * Sends the item, for a key that has none. The node answers only if it does not store the item, or if the item is
-     * the {@linkplain #isNameDone name} of a transaction. Suppose clients begin to write during a restore: the old values of the backup must not replace their writes.
+     * Sends the item, for a key that has none. The node answers only if it does not store the item (NS), if it does not mark
+     * the item as stale (EX), or if the item is the {@linkplain #isNameDone name} of a transaction. Suppose clients begin to write during a restore: the old values of the backup must not replace their writes.
      *
      * @param unixMillis the time now
      * @return false if nothing was sent, because the item has expired
      */
     public static boolean store(ItemRecord item, long unixMillis, Connection node) throws IOException {
-        if (!store(item, unixMillis, " q ME", node)) {
+        boolean marksStale = item.stale() && !item.isName();
+        if (!store(item, unixMillis, marksStale ? " q ME E" + UNMARKED_CAS : " q ME", node)) {
             return false;
         }
-        if (item.stale()) {
-            send(node, "md " + words(item.key(), "") + " q I\r\n");
+        if (marksStale) {
+            send(node, "md " + words(item.key(), "") + " q I C" + UNMARKED_CAS + "\r\n");
         }
         return true;
     }

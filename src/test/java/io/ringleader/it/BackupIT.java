@@ -123,9 +123,9 @@ class BackupIT {
         cluster.start();
 
         assertThat(shell(cluster, 0, "ringleader restore before.backup --config $CONFIG --keep-existing"))
-                .contains("1 items are restored", "1 keys keep the item", "1 stale items were left out");
+                .contains("2 items are restored", "1 keys keep the item");
         try (SocketClient client = cluster.node(1).connect()) {
-            assertThat(client.getAll("a", "b", "stale")).isEqualTo(Map.of("a", "old", "b", "new"));
+            assertThat(client.getAll("a", "b", "stale")).isEqualTo(Map.of("a", "old", "b", "new", "stale", "old"));
         }
     }
 

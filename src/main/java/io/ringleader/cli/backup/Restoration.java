@@ -45,15 +45,14 @@ public final class Restoration {
      * What has happened to the items of a backup.
      *
      * @param kept items whose key had an item in the cluster
-     * @param stale items that were left out, because they are marked as stale
      */
-    public record Counts(long stored, long expired, long kept, long stale) {
+    public record Counts(long stored, long expired, long kept) {
         Counts plus(Counts more) {
-            return new Counts(stored + more.stored, expired + more.expired, kept + more.kept, stale + more.stale);
+            return new Counts(stored + more.stored, expired + more.expired, kept + more.kept);
         }
 
         long all() {
-            return stored + expired + kept + stale;
+            return stored + expired + kept;
         }
     }
 
@@ -83,7 +82,7 @@ public final class Restoration {
     /** The command that empties the cluster. */
     private String flush = "flush_all";
 
-    private Counts counts = new Counts(0, 0, 0, 0);
+    private Counts counts = new Counts(0, 0, 0);
 
     /**
      * @param origin where the addresses come from, for messages
@@ -249,32 +248,25 @@ public final class Restoration {
 
     private Counts send(List<ItemRecord> piece, NodeConnection node) throws IOException {
         long sent = 0;
-        long stale = 0;
         for (ItemRecord item : piece) {
-            long nowMillis = outside.wallMillis();
-            if (!keepsExisting) {
-                sent += ItemRestorer.store(item, nowMillis, node::send) ? 1 : 0;
-            } else if (item.stale()) {
-                // Only a second command makes an item stale, and it could hit a value that a client has just stored.
-                stale++;
-            } else {
-                sent += ItemRestorer.store(item, nowMillis, " q ME", node::send) ? 1 : 0;
-            }
+            sent += ItemRestorer.store(item, outside.wallMillis(), node::send) ? 1 : 0;
         }
         long existing = countExisting(node);
         // Suppose the cluster was empty, and a failed attempt has stored some items: these items count as stored.
         long kept = keepsExisting ? existing : Math.max(0, existing - unsureItems);
         long stored = sent - kept;
-        long expired = piece.size() - sent - stale;
-        return new Counts(stored, expired, kept, stale);
+        long expired = piece.size() - sent;
+        return new Counts(stored, expired, kept);
     }
 
     /** Waits until the node has handled all sent items. Returns how many of their keys already had an item. */
     private long countExisting(NodeConnection node) throws IOException {
-        // The node sends no reply for a plain item that it stores. It answers NS if the key has an item, and MN to mn.
+        // The node sends no reply for a plain item that it stores. It answers NS if the key has an item, then EX to the
+        // mark of a
+        // stale item, and MN to mn.
         long existing = 0;
         String reply = node.ask("mn");
-        for (; reply.startsWith("NS") || ItemRestorer.isNameDone(reply); reply = node.line()) {
+        for (; reply.startsWith("NS") || reply.equals("EX") || ItemRestorer.isNameDone(reply); reply = node.line()) {
             existing += reply.startsWith("NS") ? 1 : 0;
         }
         require("MN", reply);

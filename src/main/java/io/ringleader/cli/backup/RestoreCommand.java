@@ -93,11 +93,7 @@ public final class RestoreCommand extends Subcommand {
         Restoration.Counts counts = restoration.run(summary, items);
         out().printf(Locale.ROOT, "%,d items are restored; %,d had expired.%n", counts.stored(), counts.expired());
         if (keepExisting || counts.kept() > 0) {
-            out().printf(
-                            Locale.ROOT,
-                            "%,d keys keep the item that the cluster had; %,d stale items were left out.%n",
-                            counts.kept(),
-                            counts.stale());
+            out().printf(Locale.ROOT, "%,d keys keep the item that the cluster had.%n", counts.kept());
         }
     }
 }

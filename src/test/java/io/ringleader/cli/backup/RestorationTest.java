@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ringleader.backup.BackupWriter;
+import io.ringleader.backup.ItemRestorer;
 import io.ringleader.cli.client.Members;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.lab.sim.Terminal;
@@ -146,25 +147,83 @@ class RestorationTest {
                 .isEqualTo(warns);
     }
 
-    @Test
-    void aWriteOfAClientDuringTheRestoreStays() throws IOException {
-        OneThreadCluster cluster = OneThreadCluster.onePartition(1);
+    /** @param client runs when the restore has made its checks */
+    private Restoration.Counts restoreBeside(
+            OneThreadCluster cluster, byte[] backup, boolean keepsExisting, Runnable client) throws IOException {
         Members members = Members.of(cluster.config(), new Terminal(cluster, 600_000));
-        cluster.runMillis(1_000);
-        Restoration restoration = new Restoration(members, "new.toml", false, new PrintWriter(Writer.nullWriter()));
-        ByteArrayInputStream whileAClientWrites = new ByteArrayInputStream(backup()) {
+        Restoration restoration = new Restoration(members, "new.toml", keepsExisting, new PrintWriter(terminal));
+        ByteArrayInputStream whileAClientWrites = new ByteArrayInputStream(backup) {
             @Override
             public synchronized int read(byte[] target, int offset, int length) {
                 if (pos == 0) {
-                    cluster.set(1, "key7", "newer");
+                    client.run();
                 }
                 return super.read(target, offset, length);
             }
         };
-        Restoration.Counts counts =
-                restoration.run(restoration.verify(new ByteArrayInputStream(backup())), whileAClientWrites);
+        return restoration.run(restoration.verify(new ByteArrayInputStream(backup)), whileAClientWrites);
+    }
+
+    @Test
+    void aWriteOfAClientDuringTheRestoreStays() throws IOException {
+        OneThreadCluster cluster = OneThreadCluster.onePartition(1);
+        cluster.runMillis(1_000);
+        Restoration.Counts counts = restoreBeside(cluster, backup(), false, () -> cluster.set(1, "key7", "newer"));
         assertThat(cluster.client(1).value("key7")).isEqualTo("newer");
         assertThat(counts.kept()).isOne();
+    }
+
+    private byte[] backupOfStaleItem() throws IOException, InterruptedException {
+        OneThreadCluster old = small(List.of());
+        old.set(1, "page", "old");
+        assertThat(old.client(1).ask("md page I")).isEqualTo("HD");
+        return backupOf(old);
+    }
+
+    private static boolean isPageStale(OneThreadCluster cluster) {
+        return cluster.client(1).ask("mg page").contains(" X");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStaleItemIsRestoredAsStale(boolean keepsExisting) throws IOException, InterruptedException {
+        OneThreadCluster cluster = small(List.of());
+
+        assertThat(restore(cluster, backupOfStaleItem(), keepsExisting).stored())
+                .isOne();
+
+        assertThat(cluster.client(1).value("page")).isEqualTo("old");
+        assertThat(isPageStale(cluster)).isTrue();
+    }
+
+    /** The client writes after the check that the cluster is empty. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestoreDoesNotMarkTheValueOfAClientAsStale(boolean keepsExisting) throws IOException, InterruptedException {
+        byte[] backup = backupOfStaleItem();
+        OneThreadCluster cluster = small(List.of());
+
+        Restoration.Counts counts = restoreBeside(cluster, backup, keepsExisting, () -> cluster.set(1, "page", "new"));
+
+        assertThat(counts).isEqualTo(new Restoration.Counts(0, 0, 1));
+        assertThat(isPageStale(cluster)).isFalse();
+    }
+
+    @Test
+    void aContinuedRestoreMarksTheStaleItemThatTheFirstRestoreHasOnlyStored() throws IOException, InterruptedException {
+        OneThreadCluster cluster = small(List.of());
+        ByteArrayOutputStream sent = new ByteArrayOutputStream();
+        ItemRestorer.store(
+                new ItemRecord("page".getBytes(US_ASCII), 0, ItemRecord.NEVER, true, "old".getBytes(US_ASCII)),
+                0,
+                sent::write);
+        String commands = sent.toString(US_ASCII);
+        assertThat(cluster.client(1).ask(commands.substring(0, commands.indexOf("md page")) + "mn"))
+                .isEqualTo("MN");
+
+        restore(cluster, backupOfStaleItem(), true);
+
+        assertThat(isPageStale(cluster)).isTrue();
     }
 
     @Test
@@ -198,6 +257,10 @@ class RestorationTest {
         OneThreadCluster old = small(List.of());
         TextClient client = old.client(1);
         IntStream.range(0, 50).forEach(i -> client.ask(Bank.transaction("once name" + i + " 0")));
+        return backupOf(old);
+    }
+
+    private byte[] backupOf(OneThreadCluster old) throws IOException, InterruptedException {
         Path file = directory.resolve("backup");
         try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             new RunningCluster(old.config(), new Terminal(old, 600_000))
@@ -239,7 +302,7 @@ class RestorationTest {
         cluster.awaitVoters();
         cluster.runMillis(2_000);
         Restoration.Counts counts = restore(cluster, backup());
-        assertThat(counts).isEqualTo(new Restoration.Counts(ITEMS, 0, 0, 0));
+        assertThat(counts).isEqualTo(new Restoration.Counts(ITEMS, 0, 0));
         TextClient client = cluster.client(1);
         assertThat(IntStream.range(0, ITEMS)).allMatch(i -> ("key" + i).equals(client.value("key" + i)));
     }
