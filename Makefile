@@ -280,6 +280,9 @@ bench-restart: build ## Measure what snapshots of a GiB cost, and how long a res
 bench-repartition: build ## Measure the outage of a repartition of a GB, beside a restore (ARGS=1000000 items)
 	@src/lab/bin/repartition-pause.sh $(or $(ARGS),1000000)
 
+bench-backup: build ## Measure the longest wait of a client while backups run (SECONDS=20)
+	@src/lab/bin/backup-pause.sh $(or $(SECONDS),20)
+
 MICRO ?= .*
 MICRO_ARGS ?= -wi 3 -w 2 -i 5 -r 2 -f 2
 bench-micro: ## Measure single parts with JMH: time and bytes allocated per operation (MICRO=regex)

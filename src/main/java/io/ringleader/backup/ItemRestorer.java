@@ -27,7 +27,8 @@ public final class ItemRestorer {
 
     /**
      * Sends the item, for a key that has none. The node answers only if it does not store the item (NS), if it does not mark
-     * the item as stale (EX), or if the item is the {@linkplain #isNameDone name} of a transaction. Suppose clients begin to write during a restore: the old values of the backup must not replace their writes.
+     * the item as stale (EX), or if the item is the {@linkplain #isNameDone name} of a transaction.
+     * Suppose clients begin to write during a restore: the old values of the backup must not replace their writes.
      *
      * @param unixMillis the time now
      * @return false if nothing was sent, because the item has expired

@@ -36,6 +36,15 @@ public sealed interface Administration {
         }
     }
 
+    /**
+     * {@code backup moment}: hold transactions for at most {@code millis} milliseconds, hold plain writes for a moment, and release
+     * both holds.
+     */
+    record Moment(int holder, int millis) implements Administration {
+        /** The version of the protocol that all nodes must speak. */
+        public static final int VERSION = 16;
+    }
+
     /** {@code backup raise}: from now on, each new cas id must be greater than the given one. */
     record RaiseCas(long above) implements ForPartitions {
         @Override
@@ -58,6 +67,11 @@ public sealed interface Administration {
         /** Whether to send the whole state of the replica in the format of a snapshot instead. This needs no hold. */
         public boolean isOfState() {
             return holder == NO_HOLDER;
+        }
+
+        /** Whether the request comes before its {@link Moment}, and waits for it. */
+        public boolean awaitsMoment() {
+            return TransactionCommands.isHolderOfWrites(holder);
         }
     }
 
@@ -273,6 +287,14 @@ public sealed interface Administration {
                 && arguments.get(1).equals("state")) {
             return new Backup(Integer.parseInt(first), Backup.NO_HOLDER, false, false, Cached.NEEDED);
         }
+        String words = String.join(" ", arguments);
+        if (words.matches("moment [1-9]\\d{0,7} [1-9]\\d{0,4}")) {
+            return new Moment(Integer.parseInt(arguments.get(1)), Integer.parseInt(arguments.get(2)));
+        }
+        if (words.matches("await \\d{1,5} [1-9]\\d{0,7} (cas|lenient|durable)")) {
+            int holder = TransactionCommands.holderOfWrites(Integer.parseInt(arguments.get(2)));
+            return new Backup(Integer.parseInt(arguments.get(1)), holder, true, false, cachedOf(arguments.get(3)));
+        }
         boolean isHeld = arguments.size() > 1 && arguments.get(1).matches("[1-9]\\d{0,8}");
         if (isHeld
                 && arguments.size() == 3
@@ -285,14 +307,17 @@ public sealed interface Administration {
         if (!isHeld || !first.matches("\\d{1,5}") || (arguments.size() > 2 && !hasCasIds)) {
             return error();
         }
-        Cached cached = switch (kind) {
+        int partition = Integer.parseInt(first);
+        int holder = Integer.parseInt(arguments.get(1));
+        return new Backup(partition, holder, hasCasIds, kind.equals("keys"), cachedOf(kind));
+    }
+
+    private static Cached cachedOf(String kind) {
+        return switch (kind) {
             case "durable" -> Cached.OMITTED;
             case "lenient" -> Cached.OPTIONAL;
             default -> Cached.NEEDED;
         };
-        int partition = Integer.parseInt(first);
-        int holder = Integer.parseInt(arguments.get(1));
-        return new Backup(partition, holder, hasCasIds, kind.equals("keys"), cached);
     }
 
     private static Administration watch(List<String> arguments) {

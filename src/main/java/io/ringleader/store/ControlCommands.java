@@ -115,6 +115,7 @@ final class ControlCommands {
                 // applied".
                 transactions.dismissWaiters();
             } else {
+                transactions.bans().endHoldsOfWrites();
                 evict(command);
             }
         }

@@ -35,8 +35,7 @@ import picocli.CommandLine.Option;
         name = "backup",
         description = {
             "Writes all items of a running cluster into a file, while it serves.",
-            "The backup has all writes that were acknowledged before the command began. It has each partition as of one"
-                    + " moment, and either all writes of a transaction or none."
+            "The backup is one moment of the whole cluster. It has all writes that were acknowledged before the command began."
         },
         mixinStandardHelpOptions = true)
 public final class BackupCommand extends Subcommand {

@@ -6,8 +6,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** What the nodes say about their replicas, either before or after a {@link MemoryBackup} copies them. */
+/** What the nodes say about their replicas, before a backup, or after a {@link MemoryBackup} has copied them. */
 record ReplicaReports(RingRecord ring, List<NodeReport> nodes) {
+    static final String NAME_EACH_NODE =
+            "The addresses in the ring do not lead to this cluster, so name each node with --node";
+
+    boolean areAllAsked() {
+        return nodes.size() >= ring.nodes().size();
+    }
+
     boolean areFilesGone() {
         return nodes.stream().anyMatch(NodeReport::areFilesGone);
     }

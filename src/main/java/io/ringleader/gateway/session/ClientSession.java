@@ -145,6 +145,7 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
     @Override
     public boolean onInputEnded() {
         departure.onEnd();
+        solo.onInputEnded();
         end(false);
         return true;
     }

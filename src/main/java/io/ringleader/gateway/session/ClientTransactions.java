@@ -185,13 +185,21 @@ public final class ClientTransactions {
 
     /** Sends the command to all partitions. {@code reply} receives the line for the client. */
     void askAll(Administration.ForPartitions command, Consumer<byte[]> reply) {
-        Consumer<Optional<Failure>> onDone = failure -> reply.accept(
-                failure.isEmpty() ? Replies.OK : (failure.get().serverError() + "\r\n").getBytes(US_ASCII));
+        Consumer<Optional<Failure>> onDone = okOrError(reply);
         if (command instanceof Administration.Hold hold) {
             holds.holdAll(hold.holder(), hold.millis(), onDone);
         } else {
             holds.askAll(command, onDone);
         }
+    }
+
+    void fixMoment(Administration.Moment moment, Consumer<byte[]> reply) {
+        holds.fixMoment(moment.holder(), moment.millis(), okOrError(reply));
+    }
+
+    private static Consumer<Optional<Failure>> okOrError(Consumer<byte[]> reply) {
+        return failure -> reply.accept(
+                failure.isEmpty() ? Replies.OK : (failure.get().serverError() + "\r\n").getBytes(US_ASCII));
     }
 
     private static byte[] resultOf(byte verdict) {

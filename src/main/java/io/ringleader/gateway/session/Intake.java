@@ -147,7 +147,9 @@ final class Intake implements RequestHandler {
 
     @Override
     public void administer(Administration administration) {
-        if (administration instanceof Administration.Backup || administration instanceof Administration.ForPartitions) {
+        if (administration instanceof Administration.Backup
+                || administration instanceof Administration.Moment
+                || administration instanceof Administration.ForPartitions) {
             services.admission().onBackup(session);
         }
         Command command = queue.add(Command.Type.SOLO);

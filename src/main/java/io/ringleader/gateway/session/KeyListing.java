@@ -171,6 +171,12 @@ final class KeyListing {
         onChange.run();
     }
 
+    /** Ends the list early, with this line. The caller must begin no further list, because a piece may still be on its way. */
+    void abort(byte[] lastLine) {
+        end();
+        reply.accept(lastLine);
+    }
+
     /** Ends the list. Also called when the connection is closed. */
     void end() {
         waiting = false;

@@ -27,6 +27,10 @@ import org.slf4j.LoggerFactory;
 final class SoloCommands {
     private static final Logger log = LoggerFactory.getLogger(SoloCommands.class);
     private static final byte[] FLUSHED = {Result.OK};
+    private static final byte[] NO_MOMENT_YET =
+            "SERVER_ERROR not applied: this node does not know yet that all nodes run release 1.3.0 or later\r\n"
+                    .getBytes(US_ASCII);
+    private static final byte[] ABANDONED = clientError("keep the connection open until the partition has arrived");
 
     private final ClientServices services;
     private final Optional<NodeCommands> node;
@@ -46,6 +50,9 @@ final class SoloCommands {
 
     private boolean hasBegunAny;
     private boolean isWatching;
+    private boolean hasInputEnded;
+    /** Whether the latest list is a {@code backup await}. */
+    private boolean awaitsMoment;
     /** The hold that this client has begun last; 0 if the client has released it. */
     private int holder;
 
@@ -74,9 +81,20 @@ final class SoloCommands {
 
     /** Sends the next piece of a list or a backup, if the client is reading one. */
     void continueListing() {
-        if (listing != null) {
+        if (hasInputEnded && isListing() && awaitsMoment) {
+            cancellation.giveUp();
+            listing.abort(ABANDONED);
+        } else if (listing != null) {
             listing.sendNext();
         }
+    }
+
+    /**
+     * Ends a {@code backup await} soon. Until its moment, the node sends nothing, and so would not notice that the client has died.
+     * A few failed attempts would then take the places of all backups.
+     */
+    void onInputEnded() {
+        hasInputEnded = true;
     }
 
     boolean isWatching() {
@@ -117,6 +135,7 @@ final class SoloCommands {
 
     void administer(Administration command, long number) {
         Consumer<byte[]> reply = line -> outcomes.setReply(number, line);
+        awaitsMoment = command instanceof Administration.Backup request && request.awaitsMoment();
         if (command instanceof Administration.Transact transact) {
             transact(transact, number);
         } else if (transaction.isOpen()) {
@@ -139,6 +158,8 @@ final class SoloCommands {
             listing.beginCachedump(items.limit(), reply);
         } else if (command instanceof Administration.Backup backup) {
             listing.beginBackup(backup, reply);
+        } else if (command instanceof Administration.Moment moment) {
+            fixMoment(moment, reply);
         } else if (command instanceof Administration.ForPartitions forPartitions) {
             if (forPartitions instanceof Administration.Hold hold) {
                 holder = hold.millis() > 0 ? hold.holder() : 0;
@@ -152,6 +173,14 @@ final class SoloCommands {
             shutdown(shutdown.hasValidMode(), reply);
         } else {
             throw new IllegalArgumentException(command + " is answered without the session.");
+        }
+    }
+
+    private void fixMoment(Administration.Moment moment, Consumer<byte[]> reply) {
+        if (node.orElseThrow().canHoldWrites()) {
+            services.transactions().fixMoment(moment, reply);
+        } else {
+            reply.accept(NO_MOMENT_YET);
         }
     }
 

@@ -23,7 +23,8 @@ import java.util.function.Consumer;
 /**
  * Prevents new transactions for a short time. Backups, {@code flush_all} and gets of several keys need this. The node
  * sends a <em>hold</em> to the partitions. A partition that has applied a hold refuses new transactions until the hold
- * is released or its time is over. Meanwhile the coordinators of these transactions try again and again.
+ * is released or its time is over. Meanwhile the coordinators of these transactions try again and again. A backup also
+ * holds plain writes, see {@link #fixMoment}.
  */
 public final class TransactionHolds {
     private static final long COMMAND_BYTES = 16;
@@ -32,6 +33,8 @@ public final class TransactionHolds {
      * transactions have to wait meanwhile.
      */
     private static final long MAX_WAIT_NANOS = 1_000_000_000L;
+
+    private static final long NO_WAIT = 0;
     /**
      * The hold of a {@code flush_all} ends after this time at the latest. The time is long enough for an election. If a
      * partition has no majority for longer, transactions in the other partitions no longer wait for its flush.
@@ -45,12 +48,31 @@ public final class TransactionHolds {
 
     private static final long TURN_MAX_NANOS = 1_000_000_000L;
 
+    /** A hold of writes normally lasts for one round trip. It may last for this many, plus {@link #WRITES_SLACK_MILLIS}. */
+    private static final int WRITES_ROUND_TRIPS = 4;
+
+    private static final int WRITES_SLACK_MILLIS = 100;
+    private static final int WRITES_MAX_MILLIS = 2_000;
+
+    /**
+     * What all partitions have answered.
+     *
+     * @param roundTripNanos the longest time that a partition has needed for one answer
+     */
+    private record Answers(Optional<Failure> failure, long roundTripNanos) {
+        static Answers refused(String reason) {
+            return new Answers(Optional.of(Failure.refused(reason)), 0);
+        }
+    }
+
     /** When the hold of a client begins, and when its time is over. */
     private record Span(long beginNanos, long endNanos) {}
 
     private static final byte[] OK = {Result.OK};
     private static final Failure NOT_HELD = Failure.partial(
             "part of a transaction may be left:" + " the flush took longer than transactions could be kept out");
+    private static final Failure WRITES_NOT_HELD =
+            Failure.refused("writes were not held for long enough, because a node was slow or a leader has changed");
 
     private final Router router;
     private final Coordinator coordinator;
@@ -90,9 +112,9 @@ public final class TransactionHolds {
         return true;
     }
 
-    /** Returns whether a get or a {@code flush_all} could have sent this hold. A backup has a lower holder. */
+    /** Returns whether a get or a {@code flush_all} could have sent this hold. Backups have other holders. */
     public static boolean isOfSession(long holder, long millis) {
-        return holder >= Coordinator.HOLDERS && millis <= FLUSH_MILLIS;
+        return holder >= Coordinator.HOLDERS && !TransactionCommands.isHolderOfWrites(holder) && millis <= FLUSH_MILLIS;
     }
 
     private void hold(int partition, int holder, int millis, ResultHandler handler) {
@@ -108,6 +130,10 @@ public final class TransactionHolds {
      * @param onDone see {@link #askAll}
      */
     public void holdAll(int holder, int millis, Consumer<Optional<Failure>> onDone) {
+        holdTransactions(holder, millis, answers -> onDone.accept(answers.failure));
+    }
+
+    private void holdTransactions(int holder, int millis, Consumer<Answers> onDone) {
         Encodable command = out -> TransactionCommands.hold(out, holder, millis);
         long nowNanos = clock.monotonicNanos();
         Span earlier = ofClients.remove(holder);
@@ -115,21 +141,60 @@ public final class TransactionHolds {
             if (earlier != null) {
                 giveTurnAfter(earlier, nowNanos);
             }
-            askAll(command, onDone);
+            poll(command, MAX_WAIT_NANOS, onDone);
         } else if (makeRoomForHold(nowNanos)) {
             long beginNanos = earlier == null ? Math.max(nowNanos, nextHoldNanos) : nowNanos;
             ofClients.put(holder, new Span(beginNanos, beginNanos + Clock.NANOS_PER_MILLI * millis));
             expect(ofClients.size() <= CLIENT_HOLDS_MAX, "the holds of clients are limited");
             coordinator.after(beginNanos - nowNanos, () -> {
                 if (ofClients.containsKey(holder)) {
-                    askAll(command, onDone);
+                    poll(command, MAX_WAIT_NANOS, onDone);
                 } else {
-                    onDone.accept(Optional.of(Failure.refused("the hold was released before it began")));
+                    onDone.accept(Answers.refused("the hold was released before it began"));
                 }
             });
         } else {
-            onDone.accept(Optional.of(Failure.refused("too many backups hold transactions, try again later")));
+            onDone.accept(Answers.refused("too many backups hold transactions, try again later"));
         }
+    }
+
+    /**
+     * Writes an entry into each log, such that the states after these entries are one moment of the whole cluster. The replicas
+     * capture their items when they apply the entry, which is a {@linkplain TransactionCommands#holderOfWrites hold of writes}.
+     *
+     * <p>First, this gateway holds transactions, and waits until no partition has a prepared transaction. So plain writes wait
+     * neither for a slow transaction nor for a partition without a majority. Then it sends the hold of writes. When all partitions
+     * have confirmed that hold, this gateway releases both holds. If each release still finds the hold of writes, then no
+     * partition had changed since its entry at the moment of the last confirmation. This does not depend on clocks.
+     *
+     * @param millis how long transactions are held at most
+     * @param onDone receives a failure if the entries may be of different moments
+     */
+    public void fixMoment(int holder, int millis, Consumer<Optional<Failure>> onDone) {
+        int ofWrites = TransactionCommands.holderOfWrites(holder);
+        Runnable releaseTransactions = () -> holdTransactions(holder, 0, ignored -> {});
+        holdTransactions(holder, millis, held -> {
+            if (held.failure.isPresent()) {
+                releaseTransactions.run();
+                onDone.accept(held.failure);
+                return;
+            }
+            int writesMillis = writesMillis(held.roundTripNanos);
+            poll(out -> TransactionCommands.hold(out, ofWrites, writesMillis), NO_WAIT, confirmed -> {
+                poll(out -> TransactionCommands.hold(out, ofWrites, 0), NO_WAIT, released -> {
+                    Optional<Failure> interrupted = released.failure.map(failure -> WRITES_NOT_HELD);
+                    onDone.accept(confirmed.failure.or(() -> interrupted));
+                });
+                releaseTransactions.run();
+            });
+        });
+    }
+
+    /** Returns when a hold of writes ends by itself. A write that has waited so long still has half of its timeout left. */
+    private int writesMillis(long roundTripNanos) {
+        long wantedMillis = WRITES_ROUND_TRIPS * roundTripNanos / Clock.NANOS_PER_MILLI + WRITES_SLACK_MILLIS;
+        long halfTimeoutMillis = coordinator.timeoutNanos() / 2 / Clock.NANOS_PER_MILLI;
+        return (int) Math.min(wantedMillis, Math.min(WRITES_MAX_MILLIS, halfTimeoutMillis));
     }
 
     private void giveTurnAfter(Span released, long nowNanos) {
@@ -174,7 +239,12 @@ public final class TransactionHolds {
      * @param onDone receives a failure; empty if there was none
      */
     public void askAll(Encodable command, Consumer<Optional<Failure>> onDone) {
-        Poll poll = new Poll(command, onDone);
+        poll(command, MAX_WAIT_NANOS, answers -> onDone.accept(answers.failure));
+    }
+
+    /** @param waitNanos for so long, a partition with a prepared transaction is asked again */
+    private void poll(Encodable command, long waitNanos, Consumer<Answers> onDone) {
+        Poll poll = new Poll(command, waitNanos, onDone);
         for (int partition = 0; partition < router.partitions(); partition++) {
             poll.ask(partition);
         }
@@ -182,24 +252,32 @@ public final class TransactionHolds {
 
     private final class Poll implements ResultHandler {
         private final Encodable command;
-        private final Consumer<Optional<Failure>> onDone;
-        private final long beganNanos = clock.monotonicNanos();
+        private final Consumer<Answers> onDone;
+        private final long lateNanos;
+        /** By partition: when it was last asked. */
+        private final long[] askedNanos = new long[router.partitions()];
+
+        private long roundTripNanos;
         private int missing = router.partitions();
         private Optional<Failure> failure = Optional.empty();
 
-        Poll(Encodable command, Consumer<Optional<Failure>> onDone) {
+        Poll(Encodable command, long waitNanos, Consumer<Answers> onDone) {
             this.command = command;
+            lateNanos = clock.monotonicNanos() + waitNanos;
             this.onDone = onDone;
         }
 
         void ask(int partition) {
+            askedNanos[partition] = clock.monotonicNanos();
             router.askTransaction(partition, command, COMMAND_BYTES, 0, this, partition);
         }
 
         @Override
         public void onResult(boolean write, long partition, byte[] results, int offset, int end) {
             byte vote = ResultReader.first(results, offset, end).vote();
-            boolean isLate = clock.monotonicNanos() - beganNanos > MAX_WAIT_NANOS;
+            long nowNanos = clock.monotonicNanos();
+            roundTripNanos = Math.max(roundTripNanos, nowNanos - askedNanos[(int) partition]);
+            boolean isLate = nowNanos - lateNanos >= 0;
             if (vote == Vote.BUSY && failure.isEmpty() && !isLate) {
                 coordinator.soon(() -> ask((int) partition)); // a prepared transaction usually ends very soon
                 return;
@@ -223,7 +301,7 @@ public final class TransactionHolds {
             expect(missing > 0, "each partition answers a hold once");
             missing--;
             if (missing == 0) {
-                onDone.accept(failure);
+                onDone.accept(new Answers(failure, roundTripNanos));
             }
         }
     }

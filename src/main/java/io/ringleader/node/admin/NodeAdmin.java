@@ -5,6 +5,7 @@ import io.ringleader.gateway.session.Dump;
 import io.ringleader.gateway.session.NodeCommands;
 import io.ringleader.memcached.Administration;
 import io.ringleader.net.Connection;
+import io.ringleader.net.peer.ClusterVersion;
 import io.ringleader.node.repartition.RepartitionOrders;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,8 @@ public record NodeAdmin(
         RingOrders ringOrders,
         RecoveryOrders recoveryOrders,
         RepartitionOrders repartitionOrders,
-        Links links)
+        Links links,
+        ClusterVersion version)
         implements NodeCommands {
 
     /** See {@link NodeCommands#acceptLink}. */
@@ -37,6 +39,11 @@ public record NodeAdmin(
     @Override
     public Optional<Dump> beginBackup(Administration.Backup backup) {
         return dumps.backupOf(backup);
+    }
+
+    @Override
+    public boolean canHoldWrites() {
+        return version.get() >= Administration.Moment.VERSION;
     }
 
     @Override

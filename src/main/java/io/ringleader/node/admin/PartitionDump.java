@@ -5,6 +5,7 @@ import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Replies;
+import io.ringleader.node.apply.AwaitedHolds;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.store.CaptureItems;
 import io.ringleader.store.SnapshotCapture;
@@ -15,13 +16,15 @@ import io.ringleader.store.item.KeyRecord;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Sends all items of one partition for a backup, as they were when the backup requested them. The items are sent in
- * pieces: the next piece is made only when the client has read the previous piece. Items that are overwritten in the
+ * Sends all items of one partition for a backup, as they were when the backup requested them, or at the moment that the request
+ * awaits. The items are sent in pieces: the next piece is made only when the client has read the previous piece. Items that are overwritten in the
  * meantime stay in memory until the last piece was made.
  */
 final class PartitionDump implements Dump {
     private static final byte[] NOTHING = {};
     private static final int PIECE_BYTES = 256 << 10;
+
+    private record Piece(byte[] bytes, byte[] end) {}
 
     private final int partition;
     private final int holder;
@@ -29,12 +32,23 @@ final class PartitionDump implements Dump {
     private final boolean onlyKeys;
     private final boolean isOfState;
     private final Administration.Cached cached;
+    /** Null if the items are captured at once. */
+    private final AwaitedHolds.Waiter waiter;
+
     private final StoreHost store;
+    private final Loop storeLoop;
     private final Loop clientLoop;
     private final Loop snapshotLoop;
     private final Runnable onEnd;
 
     // Only the snapshot loop uses these fields.
+    private boolean isRequested;
+    /** Waits for the first line. */
+    private Taker asking;
+    /** The first line or the refusal, until a taker has it. */
+    private Piece first;
+
+    private boolean hasPassedFirst;
     private SnapshotCapture capture;
     private CaptureItems items;
     private StatePieces state;
@@ -49,7 +63,9 @@ final class PartitionDump implements Dump {
         onlyKeys = backup.onlyKeys();
         isOfState = backup.isOfState();
         cached = backup.cached();
+        waiter = backup.awaitsMoment() ? new AwaitedHolds.Waiter(partition, holder, this::capture) : null;
         this.store = store;
+        storeLoop = store.loop();
         this.clientLoop = clientLoop;
         this.snapshotLoop = snapshotLoop;
         this.onEnd = onEnd;
@@ -58,27 +74,58 @@ final class PartitionDump implements Dump {
     /**
      * Makes the next piece. The first piece is a line that describes the partition. The items of the partition are
      * captured before this line is sent. So the backup contains no writes that begin after the client has received the
-     * line.
+     * line. If the request awaits a moment, the line {@code WAITING} comes before all that.
      */
     @Override
     public void next(Taker taker) {
         snapshotLoop.execute(() -> {
-            if (lacksMemory) {
+            if (!isRequested && waiter != null) {
+                storeLoop.execute(() -> awaitMoment(taker));
+            } else if (!hasPassedFirst) {
+                asking = taker;
+                passFirst();
+                if (!isRequested) {
+                    storeLoop.execute(this::capture);
+                }
+            } else if (lacksMemory) {
                 pass(taker, NOTHING, NO_MEMORY);
             } else if (state != null) {
                 byte[] piece = state.next(pieceBytes());
                 pass(taker, piece, piece.length == 0 ? Replies.END : null);
-            } else if (capture != null) {
-                writePiece(taker);
             } else {
-                // The store captures its next partition, so begin checks that this node has the wanted partition.
-                store.captureAfter(
-                        partition - 1,
-                        (found, captured) -> snapshotLoop.execute(() -> begin(found, captured, taker)),
-                        cached == Administration.Cached.NEEDED ? null : () -> snapshotLoop.execute(this::omitCached),
-                        () -> snapshotLoop.execute(this::endForMemory));
+                writePiece(taker);
             }
+            isRequested = true;
         });
+    }
+
+    /** Runs on the store loop. */
+    private void awaitMoment(Taker taker) {
+        if (store.shows(partition)) {
+            store.awaitedHolds.add(waiter);
+            pass(taker, line("WAITING"), null);
+        } else {
+            pass(taker, NOTHING, noReplica());
+        }
+    }
+
+    /** Runs on the store loop. */
+    private void capture() {
+        SnapshotCapture captured = store.captureForReader(
+                partition,
+                cached == Administration.Cached.NEEDED ? null : () -> snapshotLoop.execute(this::omitCached),
+                () -> snapshotLoop.execute(this::endForMemory));
+        snapshotLoop.execute(() -> {
+            first = begin(captured);
+            passFirst();
+        });
+    }
+
+    private void passFirst() {
+        if (asking != null && first != null) {
+            hasPassedFirst = true;
+            pass(asking, first.bytes, first.end);
+        }
     }
 
     private void omitCached() {
@@ -102,35 +149,36 @@ final class PartitionDump implements Dump {
         }
     }
 
-    private void begin(int found, SnapshotCapture captured, Taker taker) {
-        boolean isHere = captured != null && found == partition;
-        // Before a backup requests partitions, it sends each partition a hold, which prevents new transactions. A
+    /** Keeps the capture if the backup may use it. Returns the first line or the refusal. */
+    private Piece begin(SnapshotCapture captured) {
+        if (captured == null) {
+            return new Piece(NOTHING, noReplica());
+        }
+        // A backup sends each partition a hold, which prevents new transactions. A
         // replica that has applied the hold has also applied all writes that were acknowledged before the hold. A
         // replica without the hold may lack some of these writes, so the backup must not use it. The backup must not
         // use a replica, either, if the replica does not know yet how the last transactions have ended.
-        boolean isHeld = isHere && (isOfState || captured.isHeldBy(holder));
-        if (captured != null && (ended || !isHeld)) {
+        if (ended || !(isOfState || captured.isHeldBy(holder))) {
             captured.release();
+            return new Piece(NOTHING, line("SERVER_ERROR transactions are not held in partition " + partition));
         }
-        if (!isHere) {
-            pass(taker, NOTHING, line("SERVER_ERROR this node has no replica of partition " + partition));
-        } else if (!isHeld) {
-            pass(taker, NOTHING, line("SERVER_ERROR transactions are not held in partition " + partition));
-        } else if (!ended && isOfState) {
-            capture = captured;
+        capture = captured;
+        if (isOfState) {
             state = new StatePieces(captured.encoder());
-            pass(taker, line("STATE " + store.times.aheadOfWallMillis(partition)), null);
-        } else if (!ended) {
-            capture = captured;
-            if (cached == Administration.Cached.OMITTED) {
-                omitCached();
-            }
-            // CaptureItems skips the items that had expired at the time of the capture or at the given time. Pass 0, so
-            // that only the time of the capture matters.
-            items = new CaptureItems(captured, 0);
-            String first = "PARTITION " + partition + " " + captured.appliedIndex() + " " + captured.itemCount();
-            pass(taker, line(first + (hasCasIds ? " " + captured.lastCas() : "")), null);
+            return new Piece(line("STATE " + store.times.aheadOfWallMillis(partition)), null);
         }
+        if (cached == Administration.Cached.OMITTED) {
+            omitCached();
+        }
+        // CaptureItems skips the items that had expired at the time of the capture or at the given time. Pass 0, so
+        // that only the time of the capture matters.
+        items = new CaptureItems(captured, 0);
+        String text = "PARTITION " + partition + " " + captured.appliedIndex() + " " + captured.itemCount();
+        return new Piece(line(text + (hasCasIds ? " " + captured.lastCas() : "")), null);
+    }
+
+    private byte[] noReplica() {
+        return line("SERVER_ERROR this node has no replica of partition " + partition);
     }
 
     private static byte[] line(String text) {
@@ -174,6 +222,9 @@ final class PartitionDump implements Dump {
         snapshotLoop.execute(() -> {
             ended = true;
             release();
+            if (waiter != null) {
+                storeLoop.execute(() -> store.awaitedHolds.remove(waiter));
+            }
         });
     }
 }

@@ -7,10 +7,12 @@ import io.ringleader.gateway.BatchResult;
 import io.ringleader.gateway.BatchResult.Status;
 import io.ringleader.gateway.Servers;
 import io.ringleader.loop.Clock;
+import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.apply.ResultSender;
 import io.ringleader.raft.Raft.Proposed;
+import io.ringleader.store.command.ChannelIds;
 import io.ringleader.store.command.MalformedBytesException;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,7 @@ final class Writes {
     private static final Logger log = LoggerFactory.getLogger(Writes.class);
 
     private final Groups groups;
+    private final Loop loop;
     private final Clock clock;
     private final GroupCommit groupCommit;
     private final HealthReports health;
@@ -31,6 +34,7 @@ final class Writes {
 
     Writes(
             Groups groups,
+            Loop loop,
             Clock clock,
             GroupCommit groupCommit,
             HealthReports health,
@@ -38,6 +42,7 @@ final class Writes {
             ResultSender resultSender,
             int itemMaxBytes) {
         this.groups = groups;
+        this.loop = loop;
         this.clock = clock;
         this.groupCommit = groupCommit;
         this.health = health;
@@ -63,6 +68,12 @@ final class Writes {
             group.proposals.keepEarly(request).ifPresent(this::refuseAsBusy);
             return;
         }
+        boolean isOfTransactions = ChannelIds.isOfTransactions(request.channelId());
+        if (!isOfTransactions && group.proposals.holdsWrites()) {
+            Marks.reached("a write waits for the moment of a backup");
+            group.proposals.keepHeld(request).ifPresent(this::refuseAsBusy);
+            return;
+        }
         Proposed proposed;
         try {
             proposed = group.proposals.propose(request, headerOf(group.partition), clock.monotonicNanos());
@@ -71,11 +82,20 @@ final class Writes {
             resultSender.sendResult(request.from(), BatchResult.failed(request.id(), Status.REFUSED));
             return;
         }
+        if (isOfTransactions && proposed == Proposed.ACCEPTED) {
+            group.proposals.followHolds(request, loop, () -> resumeWrites(group));
+        }
         switch (proposed) {
             case ACCEPTED -> groups.touch(group);
             case NOT_LEADER ->
                 resultSender.sendResult(request.from(), BatchResult.notLeader(request.id(), Servers.NO_NODE));
             case TOO_MUCH_UNCOMMITTED -> refuseAsBusy(request);
+        }
+    }
+
+    private void resumeWrites(PartitionGroup group) {
+        if (groups.has(group)) {
+            groups.touch(group);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ringleader.store.transaction;
 
 import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.TransactionCommands;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,14 @@ public final class LockBans {
         return holds.remove(holder) != null;
     }
 
-    boolean isHeldBy(int holder) {
+    /** Ends all {@linkplain TransactionCommands#holderOfWrites holds of writes}, so that their releases fail. */
+    public void endHoldsOfWrites() {
+        while (!holds.isEmpty() && TransactionCommands.isHolderOfWrites(holds.firstKey())) {
+            holds.remove(holds.firstKey());
+        }
+    }
+
+    public boolean isHeldBy(int holder) {
         return holds.containsKey(holder);
     }
 

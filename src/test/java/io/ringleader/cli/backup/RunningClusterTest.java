@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests backups of a cluster with one partition. The command reaches only node 1. */
+/** Tests backups of a cluster with one partition. The command reaches only node 1, which has version 15 of the protocol. */
 class RunningClusterTest {
     private static final String WHOLE = "PARTITION 0 9 0 5\r\nEND";
 
@@ -26,6 +26,8 @@ class RunningClusterTest {
 
     /** What node 1 answers when the command asks it for the partition. */
     private final Deque<String> dumps = new ArrayDeque<>();
+
+    private final StringWriter terminal = new StringWriter();
 
     private volatile ClusterConfig config;
 
@@ -47,9 +49,16 @@ class RunningClusterTest {
                 FileOutputStream out =
                         new FileOutputStream(directory.resolve("backup").toFile())) {
             config = ConfigFile.parse(ScriptedServer.configOf("shop", node), directory.resolve("shop.toml"));
-            new RunningCluster(config, Outside.REAL).backUp(out.getChannel(), new PrintWriter(new StringWriter()));
+            new RunningCluster(config, Outside.REAL).backUp(out.getChannel(), new PrintWriter(terminal));
             return List.copyOf(node.requests);
         }
+    }
+
+    @Test
+    void beforeVersion16ABackupHoldsOnlyTransactionsAndWarns() throws Exception {
+        dumps.add(WHOLE);
+        assertThat(backUp("leader", 1)).noneMatch(request -> request.matches("backup (await|moment) .*"));
+        assertThat(terminal.toString()).startsWith("WARNING: the backup has each partition as of a different moment");
     }
 
     /** Node 4 has left the ring, but still leads the partition until another node has copied the data. */

@@ -135,6 +135,19 @@ class DeletedFilesTest {
     }
 
     @Test
+    void aBackupWithoutAMajoritySavesTheMemoryOfTheLastNodeAndAdvisesNoStop() throws Exception {
+        start(1, 3, 1);
+        cluster.set(1, "key", "v");
+        cluster.runMillis(500);
+        List.of(2, 3).forEach(cluster::kill);
+        delete(1, ".*");
+
+        assertThat(backUp()).containsEntry("key", "v");
+
+        assertThat(terminal.toString()).contains("reads the memory").doesNotContain("stop the nodes", "--data");
+    }
+
+    @Test
     void aBackupFromMemoryWarnsIfANodeIsDown() throws Exception {
         start(1, 3, 1);
         delete(1, LOGS);

@@ -38,7 +38,7 @@ import java.util.stream.LongStream;
 /**
  * An operator who runs the real {@code backup} command again and again, on the cluster and on copies of its disks,
  * and sometimes kills it. A finished backup must
- * contain all changes of a transaction or none. At the end, the real {@code restore} may store it in a new cluster.
+ * be a state that the cluster has had, with all changes of a transaction or none. At the end, the real {@code restore} may store it in a new cluster.
  *
  * <p>Another client only <i>holds</i> transactions back, as a backup does at its beginning, and never releases the hold. Transactions must wait until the time of the hold is over, and succeed after that.
  */
@@ -67,6 +67,9 @@ final class Backups extends PausingClients<SimCluster> {
 
     private record Hold(long millis, List<Age> ages) {}
 
+    /** The clients that check the moment of each backup. */
+    final TimedCounters counters;
+
     private final Scene scene;
     private final Coverage coverage;
     private final PartitionAges ages;
@@ -80,6 +83,8 @@ final class Backups extends PausingClients<SimCluster> {
     private int holderNode;
     /** The last finished backup; null if there is none. */
     private byte[] backup;
+    /** False if the last backup has warned that it was made before version 16, which a new cluster reaches only once it is whole. */
+    private boolean hasOneMoment;
 
     Backups(
             Scene scene,
@@ -95,6 +100,7 @@ final class Backups extends PausingClients<SimCluster> {
         this.coverage = coverage;
         this.ages = ages;
         this.witnesses = witnesses;
+        counters = new TimedCounters(cluster, random);
         mayFillHeap = mayFill && cluster.config().limits().itemHeapBytes() > 0;
     }
 
@@ -108,10 +114,14 @@ final class Backups extends PausingClients<SimCluster> {
             long beganMillis = cluster.nowMillis();
             backUpDisks();
             List<Consumer<Map<String, Content>>> judges = judges(true);
+            Consumer<Map<String, Content>> ofMoment = counters.beforeBackup(true);
             try {
                 long killedMillis = pick(random, 1 + random.nextInt(100), 5_000, 5_000, 40_000);
                 backup = backUp(new Terminal(cluster, isCareful ? WAIT_MILLIS : killedMillis));
                 judge(backup, judges);
+                if (hasOneMoment) {
+                    judge(backup, List.of(ofMoment));
+                }
                 coverage.saw(Sight.BACKUP);
             } catch (Terminal.Killed e) {
                 cluster.note("a backup is killed");
@@ -153,6 +163,7 @@ final class Backups extends PausingClients<SimCluster> {
             MachineSnapshot.stopped(cluster, nodes, 0).backUp(file, new PrintWriter(warnings));
             if (!warnings.toString().matches("(?s).*(all items are|writes may be) missing.*")) {
                 judge(file.toByteArray(), judges(false));
+                judge(file.toByteArray(), List.of(counters.beforeBackup(false)));
                 coverage.saw(Sight.BACKUP_OF_DISKS);
             }
         } catch (IOException e) {
@@ -173,6 +184,7 @@ final class Backups extends PausingClients<SimCluster> {
             if (!running.isComplete()) {
                 throw new IOException("it promises less: " + warnings);
             }
+            hasOneMoment = !warnings.toString().contains("as of a different moment");
             return Files.readAllBytes(path);
         } finally {
             Files.delete(path);
@@ -283,6 +295,9 @@ final class Backups extends PausingClients<SimCluster> {
                     item -> dates.put(Restore.text(item.key()), item.expiresAtMillis()));
         } catch (IOException | InterruptedException | CommandFailedException e) {
             throw cluster.failure("A healed cluster gives no backup: " + e);
+        }
+        if (!hasOneMoment) {
+            throw cluster.failure("A healed cluster gives no backup of one moment");
         }
         long latestMillis = wallClocks().max().orElseThrow() + DATED_SECONDS * 1_000L + ROUNDING_MILLIS;
         long dateMillis = dates.getOrDefault(DATED, 0L);

@@ -66,8 +66,12 @@ public enum Workload {
                         case LISTS -> new SharedLists(cluster, random, coverage);
                         case BANK -> new Accounts(cluster, random, coverage, letterBytes);
                         case LIFETIMES -> new Lifetimes(cluster, random, coverage, ages);
-                        case BACKUPS ->
-                            new Backups(scene, random, coverage, ages, witnesses(all), load.mayFill(), isCareful);
+                        case BACKUPS -> {
+                            Backups backups = new Backups(
+                                    scene, random, coverage, ages, witnesses(all), load.mayFill(), isCareful);
+                            all.add(backups.counters);
+                            yield backups;
+                        }
                         case KEY_LISTS -> new KeyLists(scene, random, coverage, load.keepsUp());
                         case LOCKS ->
                             new LockTurns(
