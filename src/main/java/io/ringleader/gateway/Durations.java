@@ -45,12 +45,17 @@ public final class Durations {
     private long sumNanos;
 
     public void add(long nanos) {
+        add(nanos, 1);
+    }
+
+    /** Adds the same duration several times. */
+    public void add(long nanos, int times) {
         int bucket = 0;
         while (bucket < BOUNDS_NANOS.length && nanos > BOUNDS_NANOS[bucket]) {
             bucket++;
         }
-        counts[bucket]++;
-        sumNanos += nanos;
+        counts[bucket] += times;
+        sumNanos += nanos * times;
     }
 
     public Histogram copy() {

@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -87,15 +89,20 @@ final class History {
 
     /** Returns the commands since the last {@link #add}, as the point of the interval that contains this time. */
     private Optional<Point> commandsUntil(NodeFacts now, long wallMillis) {
-        List<Long> reads = before == null ? now.reads().counts() : since(before.reads(), now.reads());
-        List<Long> writes = before == null ? now.writes().counts() : since(before.writes(), now.writes());
+        List<Long> reads = added(now, NodeFacts::reads, facts -> facts.links().reads());
+        List<Long> writes = added(now, NodeFacts::writes, facts -> facts.links().writes());
         return Optional.of(new Point(wallMillis / STEP_MILLIS * STEP_MILLIS, reads, writes))
                 .filter(point -> IntStream.range(0, reads.size()).anyMatch(i -> reads.get(i) + writes.get(i) > 0));
     }
 
-    private static List<Long> since(Histogram before, Histogram now) {
-        return IntStream.range(0, now.counts().size())
-                .mapToObj(i -> now.counts().get(i) - before.counts().get(i))
+    /** Returns the commands of this node's own clients and of proxies since the last {@link #add}, by duration. */
+    private List<Long> added(
+            NodeFacts now, Function<NodeFacts, Histogram> own, Function<NodeFacts, Histogram> ofProxies) {
+        ToLongBiFunction<NodeFacts, Integer> count =
+                (facts, i) -> own.apply(facts).counts().get(i)
+                        + ofProxies.apply(facts).counts().get(i);
+        return IntStream.range(0, own.apply(now).counts().size())
+                .mapToObj(i -> count.applyAsLong(now, i) - (before == null ? 0 : count.applyAsLong(before, i)))
                 .toList();
     }
 

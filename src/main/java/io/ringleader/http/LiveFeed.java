@@ -1,8 +1,10 @@
 package io.ringleader.http;
 
 import io.ringleader.gateway.Durations;
+import io.ringleader.node.status.LinkFacts;
 import io.ringleader.node.status.NodeFacts;
 import io.ringleader.node.status.ReplicaFacts;
+import io.ringleader.node.status.RingFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,9 @@ final class LiveFeed {
 
     /**
      * The message with the state of the node. It does not contain the replicas, which have separate messages. The
-     * field {@code partitions} only says of which partitions the node has a replica.
+     * field {@code partitions} only says of which partitions the node has a replica. The field {@code ring} is null
+     * unless the ring has changed. The ring has no message of its own, because a page before release 1.3.0 takes each unknown
+     * message for a state.
      */
     private record State(
             int node,
@@ -32,12 +36,17 @@ final class LiveFeed {
             NodeFacts.Items items,
             List<NodeFacts.Queue> queues,
             NodeFacts.Disk disk,
-            List<Integer> partitions) {}
+            List<Integer> partitions,
+            int closedPartitions,
+            LinkFacts links,
+            RingFacts ring) {}
 
     private record Replicas(int node, List<ReplicaFacts> replicas) {}
 
     /** What the client was last told about each replica, by partition. */
     private final Map<Integer, ReplicaFacts> told = new TreeMap<>();
+
+    private RingFacts toldRing;
 
     /** Returns the next messages for the client, as JSON. */
     List<String> messages(NodeFacts facts) {
@@ -56,7 +65,11 @@ final class LiveFeed {
                 facts.items(),
                 facts.queues(),
                 facts.disk(),
-                partitions)));
+                partitions,
+                facts.closedPartitions(),
+                facts.links(),
+                facts.ring().equals(toldRing) ? null : facts.ring())));
+        toldRing = facts.ring();
         told.keySet().retainAll(partitions);
         List<ReplicaFacts> changed = facts.replicas().stream()
                 .filter(replica -> !replica.equals(told.put(replica.partition(), replica)))

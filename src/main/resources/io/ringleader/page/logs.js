@@ -3,6 +3,8 @@
 
 /** The pixels before the first column, for the names of the rows. */
 const LOG_MARGIN = 48;
+/** The pixels that a digit of an index needs, including its share of the gap to the next index. */
+const DIGIT_PIXELS = 7.5;
 
 class Replica {
   constructor() {
@@ -99,7 +101,7 @@ function drawLogs(picture, shown, width, columns, noun = 'node') {
   const row = 26;
   picture.setAttribute('viewBox', '0 0 ' + width + ' ' + (20 + row * shown.length));
   const group = svg('g', {}, svg('text', { class: 'of-row', x: 0, y: 11 }, 'index'));
-  for (let index = first; index <= last; index++) {
+  for (const index of labelledIndexes(first, last, step)) {
     group.append(svg('text', { class: 'index', x: LOG_MARGIN + (index - first + 0.5) * step, y: 11 }, String(index)));
   }
   shown.forEach(({ node, replica, up }, k) => {
@@ -117,6 +119,15 @@ function drawLogs(picture, shown, width, columns, noun = 'node') {
     }
   });
   picture.replaceChildren(group);
+}
+
+/** If an index is wider than its column, only every second or fifth column gets one, and the columns at the edges get none. */
+function labelledIndexes(first, last, step) {
+  const needed = Math.ceil(String(last).length * DIGIT_PIXELS / step);
+  const every = [1, 2, 5].find((columns) => columns >= needed) ?? 10;
+  const edge = Math.floor(needed / 2);
+  const all = Array.from({ length: last - first + 1 }, (_, k) => first + k);
+  return all.filter((index) => index % every === 0 && index >= first + edge && index <= last - edge);
 }
 
 function logCell(replica, index, x, y, step, up) {

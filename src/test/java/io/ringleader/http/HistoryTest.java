@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 
 import io.ringleader.lab.browser.JsonReader;
+import io.ringleader.lab.sim.SimProxy;
+import io.ringleader.node.OneThreadCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -111,5 +113,16 @@ class HistoryTest {
         assertThat(told("past")).isEmpty();
         cluster.client(other).ask("get a");
         assertThat(told("past")).hasSize(1);
+    }
+
+    @Test
+    void itKnowsTheCommandsOfProxies() {
+        OneThreadCluster proxied = OneThreadCluster.forProxies(5, options -> options.partitions = 1);
+        new SimProxy(proxied, 1).awaitReady().client().ask("delete a");
+
+        assertThat(proxied.nodes())
+                .map(node -> new History().message(node, Optional.of(proxied.facts(node))))
+                .filteredOn(message -> message.contains("\"writes\""))
+                .hasSize(1);
     }
 }

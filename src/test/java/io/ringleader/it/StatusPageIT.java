@@ -2,28 +2,26 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.lab.browser.Chromium;
 import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The page of a running cluster, in a browser. */
-@Timeout(180)
+/** The page of a running cluster, in a browser. {@code StatusModelTest} has the cases that need no browser. */
+@Timeout(240)
 @Tag("long")
 class StatusPageIT {
     private static final Duration SOON = Duration.ofSeconds(60);
+    private static final String WELL = "All is well";
 
     private static final String COLOURS_OF_LEADERS =
             "new Set([...document.querySelectorAll('.cell.leader')].map((cell) => getComputedStyle(cell).fill)).size";
@@ -34,281 +32,308 @@ class StatusPageIT {
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
 
-    @Test
-    void thePageShowsADeadNode() throws Exception {
-        Optional<Path> program = Chromium.program();
-        Assumptions.assumeTrue(program.isPresent(), Chromium.MISSING);
-        ProcessCluster cluster = ProcessCluster.started(processes, Map.of());
-        try (Chromium browser =
-                Chromium.start(program.get(), Path.of("target", "chromium").toAbsolutePath())) {
-            browser.open(URI.create("http://127.0.0.1:" + cluster.node(1).httpPort + "/"));
-            Await.untilPasses("all is well", SOON, () -> {
-                assertThat(text(browser, "#health")).isEqualTo("All is well");
-                assertThat(count(browser, "#ring .segment")).isEqualTo(ProcessCluster.PARTITIONS);
-                assertThat(count(browser, "#ring .cell.leader")).isEqualTo(ProcessCluster.PARTITIONS);
-                assertThat(count(browser, "#logs .entry.committed")).isPositive();
-                assertThat(count(browser, "#memory .now progress")).isEqualTo(count(browser, "#memory [data-row]"));
-                assertThat(evaluate(browser, VISIBLE_MEMORY_ROWS)).isEqualTo("items");
-            });
-            assertThat(evaluate(browser, COLOURS_OF_LEADERS)).isEqualTo(1.0);
-            assertThat(text(browser, "#nodes")).contains("free on disk").doesNotContain("NaN");
-            Files.write(Path.of("target", "status.png"), browser.screenshot());
+    @RegisterExtension
+    final StatusReader page = new StatusReader();
 
-            cluster.node(2).kill();
-            Await.until("node 2 is seen to be down", SOON, () -> count(browser, "#nodes .down[data-node=\"2\"]") == 1);
-            cluster.node(2).start();
-            Await.until(
-                    "all is well again", SOON, () -> text(browser, "#health").equals("All is well"));
+    private ProcessCluster shown(ProcessCluster cluster) throws IOException {
+        page.open(cluster.node(1).httpPort);
+        page.awaitBanner(WELL);
+        return cluster;
+    }
+
+    /** Returns the failures that the nodes remember from their start. They have told them by the time the chart is drawn. */
+    private List<String> earlierFailures() throws IOException {
+        page.awaitChart();
+        return page.texts("#events .down");
+    }
+
+    /** Writes a key until the page passes the check. */
+    private static void writeUntil(SocketClient client, String what, Await.Check check) {
+        Await.untilPasses(what, SOON, () -> {
+            client.set("a", "1");
+            client.get("a");
+            check.run();
+        });
+    }
+
+    @Test
+    void thePageShowsAHealthyClusterAndADeadNode() throws Exception {
+        ProcessCluster cluster = shown(ProcessCluster.started(processes, Map.of()));
+        Await.untilPasses("all parts are drawn", SOON, () -> {
+            assertThat(page.texts("#ring .number")).containsExactly("0", "1", "2", "3", "4", "5", "6", "7");
+            assertThat(page.texts("#ring .cell.leader")).hasSize(ProcessCluster.PARTITIONS);
+            assertThat(page.texts("#logs .entry.committed")).isNotEmpty();
+            assertThat(page.texts("#memory .now progress")).hasSameSizeAs(page.texts("#memory [data-row]"));
+            assertThat(page.evaluate(VISIBLE_MEMORY_ROWS)).isEqualTo("items");
+            assertThat(page.card(2))
+                    .contains("127.0.0.1:" + cluster.node(2).clientPort, "free on disk")
+                    .doesNotContain("NaN");
+        });
+        assertThat(page.evaluate(COLOURS_OF_LEADERS)).isEqualTo(1.0);
+        page.photograph("status");
+
+        cluster.node(2).kill();
+        page.awaitBanner("Node 2 is down. The others serve everything");
+        cluster.node(2).start();
+        page.awaitBanner(WELL);
+        cluster.node(1).kill();
+        page.awaitBanner("Node 1 is down. The others serve everything");
+
+        try (SocketClient client = cluster.node(2).connect()) {
+            client.set("a", "1");
+        }
+        // A busy node omits the last seconds from its past, so the page may have to be opened again.
+        Await.untilPasses("a page that is opened later shows the past", SOON, () -> {
+            page.open(cluster.node(2).httpPort);
+            page.awaitChart();
+            assertThat(page.evaluate("traffic.shown(Date.now()).some((at) => at.writes > 0)"))
+                    .isEqualTo(true);
+            assertThat(page.texts("#events .leader")).isNotEmpty();
+        });
+        page.click("#span");
+        assertThat(page.text("#span")).isEqualTo("1 h");
+        assertThat(page.texts("#chart .time")).isNotEmpty();
+
+        page.useAPhone();
+        assertThat(page.evaluate("document.documentElement.scrollWidth <= innerWidth"))
+                .isEqualTo(true);
+        assertThat(page.requests()).allMatch(address -> address.endsWith("/events/all"));
+    }
+
+    @Test
+    void thePageShowsTheCommandsAndLinksOfAProxyAndANodeThatRefusesIt() throws Exception {
+        ProcessCluster cluster = new ProcessCluster(processes, Map.of());
+        cluster.node(1).allowingProxies();
+        cluster.node(2).allowingProxies();
+        shown(cluster.start());
+        ProcessProxy proxy = new ProcessProxy(processes, cluster.clientAddresses());
+        proxy.awaitReady();
+
+        page.awaitBanner("Node 3 refuses proxies");
+        try (SocketClient client = proxy.connect()) {
+            writeUntil(client, "the commands are counted", () -> {
+                assertThat(page.text("#rates")).matches("[1-9].* reads/s[1-9].* writes/sp99 .*");
+                assertThat(page.card(2)).contains("1 link to a proxy");
+                assertThat(page.card(3)).contains("no link to a proxy", "allow_proxies");
+            });
+        }
+        page.photograph("status-proxy");
+        Await.until(
+                "an idle proxy is not counted", SOON, () -> page.text("#rates").endsWith("idle"));
+    }
+
+    @Test
+    void eachClickSelectsItsPartitionAndAReloadKeepsIt() throws Exception {
+        shown(ProcessCluster.startedAlone(processes));
+
+        for (int partition : List.of(3, 0, 7, 1, 6, 2, 4, 5)) {
+            page.clickSegmentDuringAnUpdate(partition);
+            assertThat(page.text("#number")).isEqualTo(String.valueOf(partition));
+        }
+        page.click("#next");
+        page.reload();
+
+        page.awaitBanner(WELL);
+        assertThat(page.text("#number")).isEqualTo("6");
+    }
+
+    @Test
+    void updatesLeaveTheSelectedTextTheFocusAndTheBannerAlone() throws Exception {
+        ProcessCluster cluster = shown(ProcessCluster.startedAlone(processes));
+        page.dragAcross("#nodes .address");
+        page.evaluate("""
+                document.getElementById('next').focus();
+                window.rewrites = 0;
+                new MutationObserver(() => rewrites++).observe(document.getElementById('health'),
+                  { attributes: true, childList: true, characterData: true, subtree: true })""");
+
+        try (SocketClient client = cluster.node(1).connect()) {
+            writeUntil(
+                    client, "the card changes", () -> assertThat(page.card(1)).contains("1 item,"));
+        }
+
+        assertThat(page.evaluate("getSelection().toString().trim()"))
+                .isEqualTo("127.0.0.1:" + cluster.node(1).clientPort);
+        assertThat(page.evaluate("document.activeElement.id")).isEqualTo("next");
+        assertThat(page.evaluate("rewrites")).isEqualTo(0.0);
+    }
+
+    @Test
+    void thePageTurnsToAnotherNodeIfItsOwnNodeStandsStill() throws Exception {
+        ProcessCluster cluster = shown(ProcessCluster.started(processes, Map.of()));
+        List<String> before = earlierFailures();
+
+        cluster.node(1).pause();
+        page.awaitBanner("Node 1 is down. The others serve everything");
+        assertThat(page.text("#ring .count")).isEqualTo("2 / 3");
+        page.clickSegmentDuringAnUpdate(4);
+        assertThat(page.texts("#replicas .badge")).containsExactlyInAnyOrder("down", "leader", "follower");
+        cluster.node(1).resume();
+        page.awaitBanner(WELL);
+
+        assertThat(page.texts("#events .down"))
+                .filteredOn(line -> !before.contains(line))
+                .isNotEmpty()
+                .allMatch(line -> line.contains("Node 1 is down"));
+    }
+
+    /** The other nodes give no events to a page with the address of the tunnel. */
+    @Test
+    void behindATunnelThePageSaysSinceWhenItsDataIsStale() throws Exception {
+        ProcessCluster cluster = ProcessCluster.started(processes, Map.of());
+        int port = Ports.free();
+        CuttableLink tunnel = new CuttableLink(port, cluster.node(1).httpPort, () -> false);
+        try (tunnel) {
+            page.open(port);
+            page.awaitBanner(WELL);
+            List<String> before = earlierFailures();
 
             cluster.node(1).kill();
-            Await.until("node 1 is seen to be down", SOON, () -> count(browser, "#nodes .down[data-node=\"1\"]") == 1);
-            Await.until(
-                    "the others lead",
-                    SOON,
-                    () -> text(browser, "#health").equals("Node 1 is down. The others serve everything"));
+            page.awaitBanner("This page reaches no node. Its data is stale since \\d\\d:\\d\\d:\\d\\d");
+            page.click("#next");
+            assertThat(page.text("#ring .count")).isEqualTo("? / 3");
+            assertThat(page.texts("#events .down")).isEqualTo(before);
+            page.photograph("status-stale");
 
-            try (SocketClient client = cluster.node(2).connect()) {
-                client.set("a", "1");
+            cluster.node(1).start();
+            page.awaitBanner(WELL);
+            assertThat(page.texts("#events .down"))
+                    .filteredOn(line -> !before.contains(line))
+                    .allMatch(line -> line.contains("Node 1 is down"));
+        }
+    }
+
+    @Test
+    void aReloadShowsTheLostPartitionsAndTheNodeToStart() throws Exception {
+        ProcessCluster cluster = new ProcessCluster(processes, Map.of("cluster.replicas", 1));
+        cluster.startAll();
+        Await.until(
+                "all partitions have a leader", SOON, () -> cluster.leaders().size() == ProcessCluster.PARTITIONS);
+        List<Integer> lost = IntStream.range(0, ProcessCluster.PARTITIONS)
+                .filter(partition -> cluster.settledLeader(partition).id == 3)
+                .boxed()
+                .toList();
+        shown(cluster).node(3).kill();
+
+        page.reload();
+
+        page.awaitBanner("Node 3 is down. Partitions " + lost.toString().replaceAll("[\\[\\]]", "")
+                + " have no leader. Start node 3");
+        assertThat(page.text("#cluster")).isEqualTo("it · 8 partitions");
+        assertThat(page.texts("#ring .leaderless .number"))
+                .map(Integer::valueOf)
+                .isEqualTo(lost);
+        page.clickSegmentDuringAnUpdate(lost.get(1));
+        assertThat(page.text("#leadership")).isEqualTo("No leader: too few replicas are up. Start node 3.");
+        page.photograph("status-lost");
+    }
+
+    @Test
+    void thePageCountsTheMovesToANewNodeAndTellsOfTheirEnd() throws Exception {
+        ProcessCluster cluster = shown(ProcessCluster.started(processes, Map.of()));
+        Path file = cluster.directory.resolve("ring2.toml");
+        ProcessNode added = new ProcessNode(4, cluster.directory, file, processes);
+        List<ProcessNode> all = new ArrayList<>(cluster.nodes);
+        all.add(added);
+        ProcessCluster.writeConfig(file, Map.of("ring.version", 2), all);
+
+        added.start();
+        Await.until("the new node answers", SOON, () -> !added.stats("").isEmpty());
+        page.evaluate("""
+                window.banners = [];
+                new MutationObserver(([{ target }]) => banners.push(target.textContent))
+                  .observe(document.getElementById('health'), { childList: true })""");
+
+        Processes.Ended apply = processes.ringleader("apply", file.toString());
+
+        assertThat(apply.exitCode()).as(apply.output()).isZero();
+        page.awaitBanner("All is well. All replicas have moved");
+        assertThat((List<?>) page.evaluate("banners"))
+                .anyMatch(banner -> banner.toString().matches("Replicas are moving: [1-8] left"));
+        assertThat(page.texts("#events :is(.moving, .moved) span"))
+                .containsExactly("All replicas have moved", "Replicas are moving");
+        assertThat(page.card(4)).contains("127.0.0.1:" + added.clientPort);
+        page.clickSegmentDuringAnUpdate(1);
+        assertThat(page.texts("#replicas .badge")).containsExactlyInAnyOrder("leader", "follower", "follower");
+        page.photograph("status-moved");
+    }
+
+    /** A learner of an empty partition may become a voter between two updates, so the test changes what the page has heard. */
+    @Test
+    void aLearnerDoesNotLookLikeAFollower() throws Exception {
+        shown(ProcessCluster.started(processes, Map.of()));
+        Await.until(
+                "all nodes have reported",
+                SOON,
+                () -> page.evaluate("cluster.livingReplicas(0).length").equals(3.0));
+
+        Object styles = page.evaluate("""
+                cluster.livingReplicas(0).find((replica) => replica.role === 'follower').standing = 'learner';
+                draw();
+                ['learner', 'follower'].map((role) => getComputedStyle(document.querySelector('.cell.' + role)).fill)""");
+
+        assertThat((List<?>) styles).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void largeIndexesNeitherOverlapNorLeaveThePicture() throws Exception {
+        shown(ProcessCluster.startedAlone(processes));
+
+        for (long last : List.of(99L, 9_999L, 12_340L, 1_234_560L, 98_765_432_100L)) {
+            Object edges = page.evaluate("""
+                    (last => {
+                      Object.assign(cluster.replica(1, selected()), { lastIndex: last, tail: [{ from: last - 39, to: last, term: 1 }] });
+                      draw();
+                      const box = (element) => element.getBoundingClientRect();
+                      const labels = [...document.querySelectorAll('#logs .index')].flatMap((label) => [box(label).left, box(label).right]);
+                      return [box(document.querySelector('#logs .of-row')).right, ...labels, box(document.getElementById('logs')).right];
+                    })""" + "(" + last + ")");
+
+            assertThat((List<?>) edges)
+                    .as("up to " + last)
+                    .hasSizeGreaterThan(8)
+                    .isSorted();
+        }
+    }
+
+    @Test
+    void theBannerSaysWhenWritesAreRefused() throws Exception {
+        ProcessCluster cluster = shown(ProcessCluster.alone(processes, Map.of("limits.memory_bytes", 16 << 20))
+                .start());
+        String value = "x".repeat(500_000);
+
+        try (SocketClient client = cluster.node(1).connect()) {
+            for (int i = 0; client.set("key" + i, value).equals("STORED"); i++) {
+                assertThat(i).isLessThan(100);
             }
-            browser.open(URI.create("http://127.0.0.1:" + cluster.node(2).httpPort + "/"));
-            String earlierWrites = "traffic.points.length > 0 && traffic.shown(Date.now()).some((at) => at.writes > 0)";
-            Await.until(
-                    "the chart shows the earlier write",
-                    SOON,
-                    () -> evaluate(browser, earlierWrites).equals(true));
-            assertThat(count(browser, "#chart .time")).isPositive();
-            Await.until("a page that is opened later shows the elections", SOON, () -> {
-                evaluate(browser, "document.getElementById('span').click()");
-                return count(browser, "#events .leader") > 0;
+        }
+
+        page.awaitBanner("Writes are refused for lack of memory");
+        page.photograph("status-refused");
+    }
+
+    @Test
+    void thePageWorksDuringAnUpgrade() throws Exception {
+        ProcessCluster cluster = new ProcessCluster(processes, Map.of());
+        Path oldest = EarlierRelease.of("1.0.0").jar();
+        cluster.node(2).withJar(oldest);
+        cluster.node(3).withJar(oldest);
+        shown(cluster.start());
+
+        try (SocketClient client = cluster.node(2).connect()) {
+            writeUntil(client, "the earlier release is shown", () -> {
+                assertThat(page.text("#rates .writes")).matches("[1-9].*");
+                assertThat(page.card(2)).contains("127.0.0.1:" + cluster.node(2).clientPort, "1 item,");
             });
-            Files.write(Path.of("target", "status-later.png"), browser.screenshot());
-
-            browser.size(390, 844, true);
-            browser.drawn();
-            assertThat(browser.evaluate("document.documentElement.scrollWidth <= innerWidth"))
-                    .as("a phone shows its whole width")
-                    .isEqualTo(true);
-            assertThat(browser.requests()).allMatch(address -> address.endsWith("/events/all"));
-            assertThat(browser.complaints()).noneMatch(complaint -> complaint.contains("exceptionThrown"));
         }
-    }
+        assertThat(page.text("#uncounted")).endsWith("the commands of proxies at nodes 2, 3");
 
-    @Test
-    void aSilentNodeIsNotShownAsANodeWithoutAPort() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken("[1100, 9000].map((now) => cluster.hasNoPort(2, now)).join()"))
-                .isEqualTo("false,true");
-    }
-
-    @Test
-    void aFailureBeforeThePageWasOpenedIsListedOnce() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken("""
-                        cluster.hear({ node: 1, past: [], events: [{ at: 500, kind: 'down', node: 3 }] }, 60000);
-                        const others = [{ node: 2, reached: true }, { node: 3, reached: false }];
-                        cluster.hear({ node: 1, others, partitions: [0] }, 60000);
-                        cluster.hear({ node: 3, down: 'Connection refused' }, 60000);
-                        cluster.look(60000);
-                        cluster.events.map((event) => event.text + ' at ' + event.at).join()""")).isEqualTo("Node 3 is down at 500");
-    }
-
-    @Test
-    void aSilentNodeIsDownOnlyIfNoOtherNodeReachesIt() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken("""
-                        cluster.hear({ node: 2, others: [], partitions: [] }, 1000);
-                        cluster.hear({ node: 2, down: 'Read timed out' }, 2000);
-                        [true, false].map((reached) => {
-                          cluster.hear({ node: 1, others: [{ node: 2, reached }], partitions: [0] }, 9000);
-                          cluster.look(9000);
-                          return cluster.isUp(2);
-                        }).join()""")).isEqualTo("true,false");
-    }
-
-    @Test
-    void aSilentLeaderIsKnownFromItsFollowers() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken("cluster.leaderOf(0) + ' of ' + cluster.holders(0).join()"))
-                .isEqualTo("2 of 1,2");
-    }
-
-    @Test
-    void aPageWithoutAnyNodeDoesNotClaimThatAllNodesAreDown() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken("cluster.look(9000); cluster.health()[1]"))
-                .isEqualTo("This page reaches no node");
-    }
-
-    @Test
-    void anElectionWhileThePageReconnectsIsShown() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken("""
-                        cluster.hear({ node: 1, past: [], events: [] }, 1000);
-                        cluster.node(1).state.wallMillis = 61000;
-                        const won = (at) => ({ at, kind: 'leader', node: 1, partitions: [0], detail: '' });
-                        cluster.hear({ node: 1, past: [], events: [won(2000), won(60000)] }, 61000);
-                        cluster.events.map((event) => event.at).join()""")).isEqualTo("60000");
-    }
-
-    /** Node 1 does not name node 3 any more, because node 3 is not in the ring. */
-    @Test
-    void aStoppedNodeThatHasLeftTheRingIsNotShown() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken("""
-                        cluster.hear({ node: 3, down: 'Connection refused' }, 1000);
-                        cluster.look(1000);
-                        cluster.ids().join()""")).isEqualTo("1,2");
-    }
-
-    /** The leader already sends new entries to node 1, but node 1 does not have all earlier entries yet. */
-    @Test
-    void aReplicaThatLacksEntriesIsShownAsBehind() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken("""
-                        const followers = [{ node: 1, sync: 'replicate' }];
-                        const leader = { partition: 0, role: 'leader', term: 3, followers };
-                        cluster.hear({ node: 2, replicas: [leader] }, 1000);
-                        cluster.replica(1, 0).caughtUp = false;
-                        cluster.behind(0).join()""")).isEqualTo("1");
-    }
-
-    /** Node 1 is a follower, so it does not know why node 2 was elected. Each partition has its own term. */
-    @Test
-    void anElectionShowsOnlyTheReasonOfTheWinnerAndTheTermOfOnePartition() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken("""
-                        const won = (at, partitions, detail) => ({ at, kind: 'leader', node: 2, partitions, detail });
-                        cluster.hear({ node: 1, past: [], events: [won(0, [0], 'term 3: heard'), won(60000, [0, 1], 'term 4: heard')] }, 1000);
-                        cluster.hear({ node: 2, past: [], events: [won(60000, [0, 1], 'term 4: timeout')] }, 1000);
-                        cluster.events.map(detailOf).join()""")).isEqualTo("timeout,term 3");
-    }
-
-    /** Node 1 has restarted, so it has learned of the second election late. */
-    @Test
-    void eachElectionIsListedOnceWithItsOwnTimeAndReason() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken("""
-                        const won = (at, term, why) =>
-                          ({ at, kind: 'leader', node: 2, partitions: [0], terms: [term], detail: `term ${term}: ${why}` });
-                        cluster.hear({ node: 1, past: [], events: [won(90000, 3, 'heard')] }, 99000);
-                        cluster.hear({ node: 2, past: [], events: [won(37000, 1, 'start'), won(44000, 3, 'failure')] }, 99000);
-                        cluster.events.map((event) => event.at + ' ' + detailOf(event)).join()""")).isEqualTo("44000 term 3: failure,37000 term 1: start");
-    }
-
-    @Test
-    void twoFailuresWithinSecondsAreBothListed() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken("""
-                        for (const node of [1, 2]) {
-                          const events = ['down', 'up', 'down'].map((kind, k) => ({ at: 4000 * k - node, kind, node: 3 }));
-                          cluster.hear({ node, past: [], events }, 9000);
-                        }
-                        cluster.events.map((event) => event.kind).join()""")).isEqualTo("down,up,down");
-    }
-
-    @Test
-    void theStepsOfAnElectionKeepTheirOrderIfTheyArriveAtOnce() throws Exception {
-        assertThat(listedAfter("""
-                        role(2000, 1, 'candidate', 0, 4);
-                        role(2000, 1, 'leader', 0, 4);""")).containsExactly("1 candidate 0", "1 leader 0");
-    }
-
-    /** The second win is close enough to the first win to share its line, but the two candidacies are too far apart. */
-    @Test
-    void aWinDoesNotJoinALineBeforeItsCandidacy() throws Exception {
-        assertThat(listedAfter("""
-                        role(2000, 1, 'candidate', 0, 4);
-                        role(2400, 1, 'leader', 0, 4);
-                        role(3600, 1, 'candidate', 1, 4);
-                        role(3700, 1, 'leader', 1, 4);""")).containsExactly("1 candidate 0", "1 leader 0", "1 candidate 1", "1 leader 1");
-    }
-
-    @Test
-    void simultaneousElectionsShareTheirLines() throws Exception {
-        assertThat(listedAfter("""
-                        for (const partition of [0, 1]) {
-                          role(2000 + 100 * partition, 1, 'candidate', partition, 4);
-                          role(2050 + 100 * partition, 1, 'leader', partition, 4);
-                        }""")).containsExactly("1 candidate 0,1", "1 leader 0,1");
-    }
-
-    /** Node 3 remembers the win by its own clock, which is a minute behind. */
-    @Test
-    void aSlowClockDoesNotPutAWinBeforeItsCandidacy() throws Exception {
-        assertThat(listedAfter("""
-                        role(90000, 1, 'candidate', 0, 4);
-                        role(90010, 1, 'leader', 0, 4);
-                        const won = { at: 30020, kind: 'leader', node: 1, partitions: [0], terms: [4], detail: 'term 4: heard' };
-                        cluster.hear({ node: 3, past: [], events: [won] }, 91000);""")).containsExactly("1 candidate 0", "1 leader 0");
-    }
-
-    @Test
-    void aCandidacyThatArrivesLateIsListedBeforeTheNextTerm() throws Exception {
-        assertThat(listedAfter("""
-                        role(2000, 1, 'candidate', 0, 5);
-                        role(2000, 1, 'leader', 0, 5);
-                        role(2150, 3, 'candidate', 0, 4);""")).containsExactly("3 candidate 0", "1 candidate 0", "1 leader 0");
-    }
-
-    @Test
-    void anElectionOfANewClusterIsListedLastDespiteItsLowTerm() throws Exception {
-        assertThat(listedAfter("""
-                        role(2000, 1, 'leader', 0, 5);
-                        role(60000, 3, 'leader', 0, 1);""")).containsExactly("1 leader 0", "3 leader 0");
-    }
-
-    @Test
-    void aFailureIsListedBeforeTheElectionThatItHasCaused() throws Exception {
-        assertThat(listedAfter("""
-                        cluster.hear({ node: 2, others: [], partitions: [] }, 1900);
-                        cluster.hear({ node: 2, down: 'it has closed the connection' }, 2000);
-                        role(2100, 1, 'candidate', 0, 4);
-                        role(2100, 1, 'leader', 0, 4);
-                        cluster.hear({ node: 1, others: [{ node: 2, reached: false }], partitions: [0] }, 2110);
-                        cluster.look(2200);""")).containsExactly("2 down", "1 candidate 0", "1 leader 0");
-    }
-
-    /** Only the HTTP port of node 2 has failed at first. */
-    @Test
-    void aFailureIsNotDatedByAnOldMessage() throws Exception {
-        assertThat(afterOnlyNode1HasSpoken("""
-                        cluster.hear({ node: 2, others: [], partitions: [] }, 1900);
-                        cluster.hear({ node: 1, others: [{ node: 2, reached: false }], partitions: [0] }, 60000);
-                        cluster.look(60000);
-                        cluster.events.map((event) => event.text + ' at ' + event.at).join()""")).isEqualTo("Node 2 is down at 60000");
-    }
-
-    /** Returns the node, the kind and the partitions of each line that the page lists, from the oldest to the newest. */
-    private static String[] listedAfter(String statements) throws Exception {
-        Object lines = afterOnlyNode1HasSpoken("""
-                const role = (now, node, name, partition, term) =>
-                  cluster.hear({ node, event: `type=role partition=${partition} term=${term} role=${name}` }, now);
-                %s
-                cluster.events.map((line) => `${line.node} ${line.kind} ${line.partitions}`.trim()).reverse().join(';')
-                """.formatted(statements));
-        return lines.toString().split(";", -1);
-    }
-
-    /** Evaluates an expression in the page, which has received the state of node 1 only. Node 2 leads the partition. */
-    private static Object afterOnlyNode1HasSpoken(String expression) throws Exception {
-        Optional<Path> program = Chromium.program();
-        Assumptions.assumeTrue(program.isPresent(), Chromium.MISSING);
-        String source = Files.readString(Path.of("src/main/resources/io/ringleader/http/cluster.js"));
-        try (Chromium browser =
-                Chromium.start(program.get(), Path.of("target", "chromium").toAbsolutePath())) {
-            browser.open(URI.create("about:blank"));
-            return browser.evaluate(source + """
-                    const cluster = new Cluster();
-                    cluster.hear({ node: 1, cluster: 'c', others: [{ node: 2, reached: true }], partitions: [0] }, 1000);
-                    cluster.hear({ node: 1, replicas: [{ partition: 0, role: 'follower', term: 3, leader: 2, followers: [] }] }, 1000);
-                    cluster.look(1000);
-                    """ + expression);
-        }
-    }
-
-    private static String text(Chromium browser, String selector) throws IOException {
-        return (String) evaluate(browser, "document.querySelector('" + selector + "').textContent");
-    }
-
-    private static int count(Chromium browser, String selector) throws IOException {
-        return ((Double) evaluate(browser, "document.querySelectorAll('" + selector + "').length")).intValue();
-    }
-
-    private static Object evaluate(Chromium browser, String expression) throws IOException {
-        try {
-            return browser.evaluate(expression);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("Interrupted while the browser was asked.");
-        }
+        cluster.node(1).kill();
+        page.awaitBanner("Node 1 is down. The others serve everything");
+        cluster.node(1).start();
+        page.open(cluster.node(2).httpPort);
+        page.awaitBanner(WELL);
+        Await.until(
+                "the earlier page shows the new node", SOON, () -> page.card(1).contains("1 item,"));
     }
 }

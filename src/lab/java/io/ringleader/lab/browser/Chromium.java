@@ -184,6 +184,11 @@ public final class Chromium implements AutoCloseable {
         mouse("mousePressed", "left", x, y);
     }
 
+    /** Moves the mouse to the point while its left button is held. */
+    public void drag(double x, double y) throws InterruptedException {
+        mouse("mouseMoved", "left", x, y);
+    }
+
     /** Releases the left button at the point, and waits until the page has been drawn. */
     public void mouseUp(double x, double y) throws InterruptedException {
         mouse("mouseReleased", "left", x, y);

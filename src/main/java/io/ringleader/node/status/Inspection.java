@@ -42,7 +42,8 @@ public final class Inspection {
             Durations.Histogram quorum,
             int closedPartitions,
             long damagedSnapshots,
-            boolean areWritesRefused) {}
+            boolean areWritesRefused,
+            RingFacts ring) {}
 
     /**
      * Passes the facts to {@code onDone} on the client loop. If a loop hangs, the reply comes only when that loop
@@ -70,7 +71,8 @@ public final class Inspection {
                 parts.raft().quorum().copy(),
                 closedPartitions(stores),
                 parts.raft().damagedSnapshots(),
-                parts.raft().areWritesRefused());
+                parts.raft().areWritesRefused(),
+                RingFacts.of(parts));
     }
 
     /** Leaves out reverted replicas. Suppose a repartition has finished without this node: its replicas stay closed forever. */
@@ -132,6 +134,7 @@ public final class Inspection {
     }
 
     private NodeFacts facts(StoreHost.StoreFacts stores, RaftFacts facts) {
+        LinkFacts links = parts.links().get();
         Limits limits = parts.config().limits();
         NodeFacts.Disk disk = parts.disk()
                 .facts(
@@ -169,7 +172,9 @@ public final class Inspection {
                 transactions(stores),
                 facts.moves(),
                 facts.replicas(),
-                parts.proxies().getAsInt(),
-                facts.closedPartitions());
+                links.proxies(),
+                facts.closedPartitions(),
+                links,
+                facts.ring());
     }
 }

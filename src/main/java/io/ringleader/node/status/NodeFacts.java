@@ -31,6 +31,7 @@ import java.util.Optional;
  * @param replicas this node's replicas, by partition
  * @param proxies how many proxies have a link to this node
  * @param closedPartitions how many of this node's replicas an unfinished repartition has closed to clients
+ * @param links the commands of proxies, which {@code reads} and {@code writes} do not include
  */
 public record NodeFacts(
         int node,
@@ -54,7 +55,9 @@ public record NodeFacts(
         Moves moves,
         List<ReplicaFacts> replicas,
         int proxies,
-        int closedPartitions) {
+        int closedPartitions,
+        LinkFacts links,
+        RingFacts ring) {
 
     public NodeFacts withQueues(List<Queue> all) {
         return new NodeFacts(
@@ -79,7 +82,9 @@ public record NodeFacts(
                 moves,
                 replicas,
                 proxies,
-                closedPartitions);
+                closedPartitions,
+                links,
+                ring);
     }
 
     /**

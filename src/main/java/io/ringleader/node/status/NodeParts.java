@@ -18,7 +18,6 @@ import io.ringleader.storage.trash.Trash;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -31,7 +30,7 @@ import java.util.function.Supplier;
  * @param refusesOldRelease whether another node runs, but with a release that is too old
  * @param peerAddresses by node: the peer address of its newest process. Any thread may ask for them
  * @param file what this node's file says about the settings of the cluster; empty if that may be out of date
- * @param proxies how many proxies have a link to this node
+ * @param links only for the client loop
  */
 public record NodeParts(
         ClusterConfig config,
@@ -54,4 +53,4 @@ public record NodeParts(
         Supplier<Map<Integer, HostPort>> peerAddresses,
         Supplier<SettingsInForce> settings,
         Supplier<Optional<FileSettings>> file,
-        IntSupplier proxies) {}
+        Supplier<LinkFacts> links) {}

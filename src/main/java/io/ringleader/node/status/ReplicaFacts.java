@@ -3,6 +3,7 @@ package io.ringleader.node.status;
 import io.ringleader.gateway.Servers;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;
+import io.ringleader.raft.Configuration;
 import io.ringleader.raft.FollowerStatus;
 import io.ringleader.raft.Raft;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The state of this node's replica of one partition.
@@ -27,6 +29,7 @@ import java.util.TreeMap;
  * @param electionMillis when this node last saw a new leader, by the wall clock; 0 if it has seen none
  * @param followers the other replicas, if this replica is the leader; otherwise empty
  * @param tail the terms of the last entries, oldest first
+ * @param voters the nodes that vote, as far as this replica knows. During a change, these are the old and the new voters
  */
 public record ReplicaFacts(
         int partition,
@@ -50,7 +53,8 @@ public record ReplicaFacts(
         long electionMillis,
         String electionReason,
         List<Follower> followers,
-        List<Run> tail) {
+        List<Run> tail,
+        List<Integer> voters) {
     private static final int TAIL_ENTRIES = 40;
 
     /**
@@ -90,7 +94,8 @@ public record ReplicaFacts(
                 group.lastElection.wallMillis(),
                 group.lastElection.reason(),
                 followers(raft),
-                tail(raft));
+                tail(raft),
+                voters(raft.configuration()));
     }
 
     /**
@@ -108,6 +113,14 @@ public record ReplicaFacts(
             byNode.merge(follower.node(), follower, (one, other) -> one.lag() < other.lag() ? one : other);
         }
         return List.copyOf(byNode.values());
+    }
+
+    private static List<Integer> voters(Configuration configuration) {
+        return Stream.concat(configuration.voters().stream(), configuration.lastVoters().stream())
+                .map(Servers::nodeOf)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private static List<Run> tail(Raft raft) {

@@ -1,0 +1,42 @@
+package io.ringleader.node.status;
+
+import io.ringleader.config.HostPort;
+import io.ringleader.config.RingRecord;
+import io.ringleader.ring.Ring;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * The ring that a node uses.
+ *
+ * @param version 0 while the node knows only the ring of its configuration file
+ * @param placement by partition: the nodes that should have its replicas
+ */
+public record RingFacts(long version, List<Member> members, List<List<Integer>> placement) {
+    /** @param address where clients reach the node */
+    public record Member(int node, String address, Optional<String> zone) {}
+
+    /** Runs on the raft loop. */
+    static RingFacts of(NodeParts parts) {
+        RingRecord record = parts.entry().ring();
+        Map<Integer, HostPort> addresses = NodeList.clientAddresses(
+                record,
+                parts.config().ringRecord(),
+                parts.self().id(),
+                parts.peerAddresses().get());
+        Ring ring = parts.raft().ring();
+        return new RingFacts(
+                parts.entry().inForce().isPresent() ? record.version() : 0,
+                record.nodes().stream()
+                        .map(member -> new Member(
+                                member.id(),
+                                addresses
+                                        .getOrDefault(member.id(), member.client())
+                                        .toString(),
+                                member.zone()))
+                        .toList(),
+                IntStream.range(0, ring.partitions()).mapToObj(ring::replicas).toList());
+    }
+}

@@ -1,0 +1,52 @@
+'use strict';
+/* Decides to which node the page listens. Nothing is drawn here. */
+/* exported Feed */
+
+/** A stopped process closes no connection, so the page leaves a node that has sent nothing for this long. */
+const MUTE_MILLIS = 2000;
+/** A new connection gets more time, because the network may be slow. */
+const CONNECTING_MILLIS = 4000;
+/** The pause after all nodes have failed in turn. */
+const ROUND_PAUSE_MILLIS = 1000;
+
+class Feed {
+  /**
+   * @param addresses of the nodes, in the order in which the page tries them
+   * @param open connects to an address, and returns an EventSource
+   * @param onMessage gets each message and its time
+   * @param clock returns the time in milliseconds
+   */
+  constructor(addresses, open, onMessage, clock) {
+    Object.assign(this, { addresses, open, onMessage, clock });
+    this.position = 0;
+    this.source = null;
+    this.dueAt = 0; // when to leave the source; without a source, when to connect
+  }
+
+  /** Called ten times a second. */
+  look() {
+    if (this.source && this.clock() >= this.dueAt) {
+      this.leave();
+    }
+    if (!this.source && this.clock() >= this.dueAt) {
+      this.connect();
+    }
+  }
+
+  connect() {
+    this.dueAt = this.clock() + CONNECTING_MILLIS;
+    this.source = this.open(this.addresses[this.position] + '/events/all');
+    this.source.onerror = () => this.leave();
+    this.source.onmessage = (message) => {
+      this.dueAt = this.clock() + MUTE_MILLIS;
+      this.onMessage(JSON.parse(message.data), this.clock());
+    };
+  }
+
+  leave() {
+    this.source.close();
+    this.source = null;
+    this.position = (this.position + 1) % this.addresses.length;
+    this.dueAt = this.clock() + (this.position === 0 ? ROUND_PAUSE_MILLIS : 0);
+  }
+}

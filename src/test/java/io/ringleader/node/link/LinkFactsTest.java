@@ -1,0 +1,62 @@
+package io.ringleader.node.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.gateway.Durations.Histogram;
+import io.ringleader.lab.sim.SimProxy;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.OneThreadCluster;
+import io.ringleader.node.status.LinkFacts;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** What nodes tell the status page about proxies. */
+class LinkFactsTest {
+    private static long sum(OneThreadCluster cluster, Function<LinkFacts, Histogram> kind) {
+        return cluster.nodes().stream()
+                .flatMap(node -> kind.apply(cluster.facts(node).links()).counts().stream())
+                .mapToLong(Long::longValue)
+                .sum();
+    }
+
+    @Test
+    void eachCommandOfAProxyCountsOnceInTheCluster() {
+        OneThreadCluster cluster = OneThreadCluster.forProxies(1, options -> {});
+        TextClient client = new SimProxy(cluster, 1).awaitReady().client();
+
+        OneThreadCluster.setKeys(client, 20, number -> "value");
+        for (int i = 0; i < 7; i++) {
+            client.ask("get key" + i);
+        }
+
+        assertThat(sum(cluster, LinkFacts::writes)).isEqualTo(20);
+        assertThat(sum(cluster, LinkFacts::reads)).isEqualTo(7);
+    }
+
+    @Test
+    void anIdleProxyHasLinksButNoCommands() {
+        OneThreadCluster cluster = OneThreadCluster.forProxies(2, options -> {});
+        new SimProxy(cluster, 1).awaitReady();
+
+        cluster.runMillis(30_000);
+
+        assertThat(cluster.nodes())
+                .map(node -> cluster.facts(node).links().proxies())
+                .containsOnly(1);
+        assertThat(sum(cluster, LinkFacts::reads) + sum(cluster, LinkFacts::writes))
+                .isZero();
+    }
+
+    @Test
+    void aRefusalIsShownUntilTheProxyHasBeenGoneForAMinute() {
+        OneThreadCluster cluster = OneThreadCluster.running(3);
+        SimProxy proxy = new SimProxy(cluster, 1);
+        cluster.runMillis(70_000);
+        assertThat(cluster.facts(1).links().refusal()).get().asString().contains("allow_proxies");
+
+        proxy.stop();
+        cluster.runMillis(61_000);
+
+        assertThat(cluster.facts(1).links().refusal()).isEmpty();
+    }
+}
