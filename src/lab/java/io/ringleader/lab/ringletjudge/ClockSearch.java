@@ -9,7 +9,6 @@ import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
 import com.sun.source.util.Trees;
-import io.ringleader.lab.mutants.SourceText;
 import io.ringleader.lab.project.Mistake;
 import io.ringleader.lab.project.StudentCode;
 import java.io.IOException;
@@ -22,6 +21,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.ElementKind;
+import javax.tools.JavaFileObject;
 import javax.tools.ToolProvider;
 
 /**
@@ -60,7 +60,7 @@ final class ClockSearch extends TreePathScanner<Void, Void> {
      * @param name of the class, such as "Store"
      * @throws Mistake with the line that reads a clock
      */
-    static void judge(List<SourceText> sources, String name) throws IOException {
+    static void judge(List<? extends JavaFileObject> sources, String name) throws IOException {
         List<String> options = List.of("-proc:none", "-cp", StudentCode.judge().toString());
         JavacTask task = (JavacTask)
                 ToolProvider.getSystemJavaCompiler().getTask(Writer.nullWriter(), null, null, options, null, sources);

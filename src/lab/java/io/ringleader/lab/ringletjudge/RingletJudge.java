@@ -1,6 +1,5 @@
 package io.ringleader.lab.ringletjudge;
 
-import io.ringleader.lab.mutants.SourceText;
 import io.ringleader.lab.project.Judge;
 import io.ringleader.lab.project.Mistake;
 import io.ringleader.lab.project.StudentCode;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.Consumer;
+import javax.tools.JavaFileObject;
 
 /** {@code java -jar judge.jar STAGE} compiles the folders {@code src} and {@code given} of a student, and judges them. */
 public final class RingletJudge {
@@ -30,7 +30,7 @@ public final class RingletJudge {
 
     private final Parts parts;
     private final Path work;
-    private final List<SourceText> texts;
+    private final List<? extends JavaFileObject> texts;
 
     /**
      * Compiles the student's code.
