@@ -54,7 +54,7 @@ final class TimedCounters extends PausingClients<SimCluster> implements Backups.
 
     @Override
     void begin(int client) {
-        if (writesLeft == 0) {
+        if (writesLeft == 0 || isStopped()) {
             rest(client);
             return;
         }
@@ -72,8 +72,10 @@ final class TimedCounters extends PausingClients<SimCluster> implements Backups.
             if (answer.equals("STORED")) {
                 write.acknowledged = events++;
                 idle.add(counter);
+                begin(client); // without a pause, because the captures of a backup may be only a round trip apart
+            } else {
+                rest(client);
             }
-            rest(client);
         });
     }
 
