@@ -325,18 +325,19 @@ public final class ConfigFile {
         if (text.isBlank()) {
             throw new BadValueException("It is empty.", remedy);
         }
+        String shown = text.replaceFirst("(?s):.*", ":..."); // an auth_file may have user:password in place of its path
         try {
             Path path = Path.of(text);
             if (isForShell(path)) {
                 throw new BadValueException(
-                        "\"" + text
+                        "\"" + shown
                                 + "\" would be a new directory with this name: only a shell replaces ~ and variables.",
                         "Write the whole path, such as \"/var/lib/ringleader\".");
             }
             return resolve(path);
         } catch (InvalidPathException e) {
             throw new BadValueException(
-                    "\"" + text + "\" is not a path in the character set of this process, "
+                    "\"" + shown + "\" is not a path in the character set of this process, "
                             + System.getProperty("sun.jnu.encoding") + ": " + e.getReason() + ".",
                     "For letters beyond ASCII, start it with LC_ALL=C.UTF-8.");
         }

@@ -159,6 +159,8 @@ class MainTest extends CommandHarness {
                 "status --password=hunter2",
                 "status --node ann:hunter2@localhost:1",
                 "keys --node ann:hunter2@localhost:1",
+                "keys --auth-file ann:hunter2",
+                "status --auth-file=ann:hunter2",
                 "proxy --servers memcached://ann:hunter2@localhost:1",
                 "proxy --servers localhost:1 --auth-file ann:hunter2"
             })

@@ -44,6 +44,8 @@ class SecretsTest {
                 "previous_peer_secret = %s",
                 "ann:%s",
                 "auth_file = \"ann:%s\"",
+                "auth_file = \"ann:$a%s\"",
+                "auth_file = \"ann:\\u0000%s\"",
                 "[[node]]\nclient = \"memcached://ann:%s@a:1\""
             })
     void noMessageShowsAPartOfASecret(String line) {
