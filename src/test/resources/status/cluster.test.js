@@ -240,6 +240,19 @@ test('the card of a dead node still has its address and zone', () => {
   assert.deepEqual(card(page.run(), 3), { kind: 'down', what: 'down', lines: { address: 'db3:11211', zone: 'zone: west', reason: '' } });
 });
 
+test('the card of a node that leaves the ring keeps its address', () => {
+  const page = threeNodes().run();
+  page.ring = { version: 2, members: page.ring.members.slice(0, 2), placement: [[1, 2], [2, 1]] };
+  assert.equal(card(page.run(), 3).lines.address, 'db3:11211');
+});
+
+test('the card of a node that waits to join the ring has the address from its file', () => {
+  const page = threeNodes().run();
+  const ring = { ...page.ring, version: 0, members: [...page.ring.members, { node: 4, address: 'db4:11211', zone: null }] };
+  page.hear({ ...page.states.get(1), node: 4, partitions: [], ring });
+  assert.equal(card(page, 4).lines.address, 'db4:11211');
+});
+
 test('a card omits the free space until the node has measured it', () => {
   const page = threeNodes();
   page.states.get(2).disk.freeBytes = -1;

@@ -84,7 +84,7 @@ function troubleOf(state) {
 /** Returns the kind of a node's card (down, trouble or up), its headline, and its lines by their names. */
 function cardOf(cluster, id) {
   const node = cluster.nodes.get(id);
-  const member = cluster.ring()?.members.find((each) => each.node === id);
+  const member = cluster.member(id);
   const place = { address: member?.address, zone: member?.zone && 'zone: ' + member.zone };
   if (!cluster.isUp(id)) {
     return { kind: 'down', what: 'down', lines: { ...place, reason: node.reason } };
