@@ -305,7 +305,7 @@ class ConnectedMajorityTest {
     /** Only this candidate has the whole log. Its vote took long, but the disk of the other voter is fast. */
     @Test
     void aCandidateWhoseDiskHasHungCampaignsAgainSoon() {
-        OneThreadCluster cluster = settled(2, options -> options.partitions = 1);
+        OneThreadCluster cluster = settled(1, options -> options.partitions = 1);
         int leader = cluster.leaderOf(0);
         int candidate = cluster.otherThan(leader);
         int other = cluster.otherThan(leader, candidate);
@@ -316,9 +316,12 @@ class ConnectedMajorityTest {
         cluster.kill(leader);
         cluster.runUntil(() -> cluster.raft(candidate).role() == Role.CANDIDATE, 5_000, "the voter campaigns");
         cluster.runMillis(20 * ELECTION_MILLIS);
-        cluster.kill(other);
+        // The request for the vote gets lost, but the voter is still connected when the candidate's disk answers.
+        cut(cluster, candidate, other);
         cluster.stallDisk(candidate, 0);
         cluster.runMillis(100);
+        cluster.kill(other);
+        cluster.world().mendAllLinks();
         cluster.start(other);
         cluster.runUntil(() -> cluster.leaderOf(0) == candidate, 10 * ELECTION_MILLIS, "the candidate leads");
     }

@@ -32,7 +32,7 @@ class ProxyZoneTest {
     private int near;
 
     private void start(Mode reads) {
-        cluster = OneThreadCluster.forProxies(3, options -> {
+        cluster = OneThreadCluster.forProxies(1, options -> {
             options.partitions = PARTITIONS;
             options.zones = 3;
             options.spares = 1;
@@ -194,7 +194,8 @@ class ProxyZoneTest {
                 cluster.world().delayLink(SimCluster.host(far), host, oneWayMillis);
             }
         }
-        IntStream.range(0, 20).forEach(i -> client.value(key));
+        // The proxy measures each leader by itself, and it also probes the partitions that its clients do not read.
+        IntStream.range(0, 20 * PARTITIONS).forEach(i -> client.value(cluster.keyOf(i % PARTITIONS, 0)));
         cluster.runMillis(4_000);
 
         // From now on, a read that goes to the leader takes longer than any read at the follower.
