@@ -39,8 +39,12 @@ class TransactionViewTest {
     }
 
     private PartReader part() {
+        return part(Part.FROM_NOW_VERSION);
+    }
+
+    private PartReader part(int clusterVersion) {
         ByteWriter parts = new ByteWriter();
-        view.writeTo(NOW_MILLIS, (key, part) -> part.writeTo(parts));
+        view.writeTo(NOW_MILLIS, clusterVersion, (key, part) -> part.writeTo(parts));
         PartReader reader = new PartReader().reset(parts.array(), 0, parts.length());
         reader.next();
         return reader;
@@ -56,7 +60,14 @@ class TransactionViewTest {
         run(general(Op.REMOVE, Options.STALE, 0));
         PartReader part = part();
         assertThat(part.attributes).isEqualTo(ItemAttributes.STALE);
-        assertThat(part.exptime).isEqualTo(NOW_MILLIS + 100_000 + AHEAD_MILLIS);
+        assertThat(part.exptime).isEqualTo(Part.FROM_NOW + 100_000);
+    }
+
+    @Test
+    void anOlderLeaderGetsATimeOfThePartition() {
+        run(Command.set("k", 0, 100, "v"));
+        run(general(Op.REMOVE, Options.STALE, 0));
+        assertThat(part(Part.FROM_NOW_VERSION - 1).exptime).isEqualTo(NOW_MILLIS + 100_000 + AHEAD_MILLIS);
     }
 
     @Test

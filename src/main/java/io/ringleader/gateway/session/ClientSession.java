@@ -40,7 +40,7 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
 
     /** @param node empty in a proxy */
     public ClientSession(ClientServices services, NodeQueries queries, Optional<NodeCommands> node) {
-        SessionParts parts = new SessionParts(services, node, this::proceed);
+        SessionParts parts = new SessionParts(services, queries, node, this::proceed);
         OpenTransaction transaction = new OpenTransaction(parts);
         Refusals refusals = new Refusals(parts, transaction);
         Login login = new Login(parts, this);

@@ -69,7 +69,7 @@ public final class PartReader extends ByteCursor {
             readUpdate();
         } else if (has(Part.STORE)) {
             clientFlags = readInt();
-            exptime = has(Part.EXACT) ? readLong() : readExptime();
+            exptime = has(Part.EXACT) ? readExactExpiry() : readExptime();
             readValue();
         }
         attributes = 0;
@@ -83,6 +83,15 @@ public final class PartReader extends ByteCursor {
                         "A part of a transaction stores an item with illegal marks or expiry.");
             }
         }
+    }
+
+    private long readExactExpiry() {
+        long expiry = readLong();
+        if (unixTimes != null && expiry >= Part.FROM_NOW) {
+            expiry = expiry - Part.FROM_NOW + unixTimes.partitionMillis();
+            ByteWriter.setLong(buffer, position - Long.BYTES, expiry);
+        }
+        return expiry;
     }
 
     private void readUpdate() {

@@ -41,7 +41,7 @@ class DowntimeTest {
     private long secondsLeft() {
         String answer = cluster.client(cluster.leaderOf(0)).ask("mg lock t");
         assertThat(answer).startsWith("HD t");
-        return Long.parseLong(answer.substring("HD t".length()));
+        return Long.parseLong(answer.split(" ")[1].substring(1));
     }
 
     /** Kills all nodes when they have taken their notes. */
@@ -185,16 +185,38 @@ class DowntimeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"add lock 0 60 1\r\nx", "touch lock 60"})
+    @ValueSource(
+            strings = {
+                "add lock 0 60 1\r\nx",
+                "touch lock 60",
+                "mg lock N60",
+                "ms lock 1 T60 E7 ME\r\nx",
+                "md lock I T60"
+            })
     void aLockAfterBeginLastsIfARebootedLeaderHasReadItsKey(String command) {
         begin(3);
-        cluster.set(1, command.startsWith("add") ? "other" : "lock", "x");
+        cluster.set(1, command.startsWith("touch") || command.startsWith("md") ? "lock" : "other", "x");
         killAllFor(10 * MINUTE_MILLIS);
         cluster.crash(1);
         startAll();
         lead(1);
         TextClient client = cluster.client(1);
         cluster.askAll(client, List.of("begin", command));
+        lead(2);
+        assertThat(client.ask("commit")).isEqualTo("COMMITTED");
+        assertThat(secondsLeft()).isBetween(58L, 60L);
+    }
+
+    @Test
+    void aMetaLockAfterBeginLastsBehindAProxy() {
+        begin(3);
+        cluster.set(1, "other", "x");
+        killAllFor(10 * MINUTE_MILLIS);
+        cluster.crash(1);
+        startAll();
+        lead(1);
+        TextClient client = new SimProxy(cluster, 1).awaitReady().client();
+        cluster.askAll(client, List.of("begin", "mg lock N60"));
         lead(2);
         assertThat(client.ask("commit")).isEqualTo("COMMITTED");
         assertThat(secondsLeft()).isBetween(58L, 60L);
