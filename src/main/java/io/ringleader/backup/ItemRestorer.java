@@ -26,8 +26,8 @@ public final class ItemRestorer {
     private ItemRestorer() {}
 
     /**
-     * Sends the item, for a key that has none. The node answers only if it does not store the item (NS), if it does not mark
-     * the item as stale (EX), or if the item is the {@linkplain #isNameDone name} of a transaction.
+     * Sends the item, for a key that has none. The node answers only if it does not store the item (NS), if it {@linkplain #isMarkNeedless does not mark}
+     * the item as stale, or if the item is the {@linkplain #isNameDone name} of a transaction.
      * Suppose clients begin to write during a restore: the old values of the backup must not replace their writes.
      *
      * @param unixMillis the time now
@@ -81,6 +81,11 @@ public final class ItemRestorer {
         node.send(item.value());
         send(node, "\r\n");
         return true;
+    }
+
+    /** Returns whether this reply says that the stale item to mark is not there: its key has another item, or none any more. */
+    public static boolean isMarkNeedless(String reply) {
+        return reply.equals("EX") || reply.equals("NF");
     }
 
     /**

@@ -114,6 +114,11 @@ public final class Terminal implements Outside {
         }
 
         @Override
+        public int getSoTimeout() {
+            return timeoutMillis;
+        }
+
+        @Override
         public InputStream getInputStream() {
             return new InputStream() {
                 @Override

@@ -33,7 +33,7 @@ final class Captures {
 
     private record Replica(int partition, NodeTarget node, boolean leads) {}
 
-    /** By partition: the replicas that send it. If the leader is among them, it is the first. */
+    /** By partition: the replicas that send it. The leader is the first, unless it is missing or late. */
     final List<Deque<Source>> sources = new ArrayList<>();
 
     private final List<Replica> replicas = new ArrayList<>();
@@ -92,7 +92,23 @@ final class Captures {
         }
         requireOk(reply);
         for (Deque<Source> ofPartition : sources) {
+            putQuietLast(ofPartition);
             awaitFirst(ofPartition);
+        }
+    }
+
+    /**
+     * Lets a replica that has captured its partition go first. Suppose a leader was cut off from its followers just before the hold:
+     * it never captures, and the backup would wait a long timeout for each of its partitions.
+     */
+    private void putQuietLast(Deque<Source> ofPartition) {
+        for (int left = ofPartition.size(); left > 0; left--) {
+            Source first = ofPartition.peek();
+            if (!first.isQuiet(silent.contains(first.node) ? 1 : TIMEOUT_MILLIS)) {
+                return;
+            }
+            silent.add(first.node);
+            ofPartition.add(ofPartition.poll());
         }
     }
 

@@ -17,7 +17,7 @@ record LostQuorum(ReplicaReports reports) {
     private List<Integer> leaderless() {
         List<NodeReport> nodes = reports.nodes();
         return reports.partitions()
-                .filter(partition -> nodes.stream().noneMatch(node -> node.number(partition, "leader", 0) > 0))
+                .filter(partition -> nodes.stream().noneMatch(node -> node.hearsLeader(partition)))
                 .filter(partition ->
                         !reports.doAllAnswer() || nodes.stream().anyMatch(node -> node.hasReplica(partition)))
                 .boxed()

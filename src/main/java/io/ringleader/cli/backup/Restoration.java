@@ -261,12 +261,12 @@ public final class Restoration {
 
     /** Waits until the node has handled all sent items. Returns how many of their keys already had an item. */
     private long countExisting(NodeConnection node) throws IOException {
-        // The node sends no reply for a plain item that it stores. It answers NS if the key has an item, then EX to the
-        // mark of a
-        // stale item, and MN to mn.
+        // The node sends no reply for a plain item that it stores. It answers NS if the key has an item, and MN to mn.
         long existing = 0;
         String reply = node.ask("mn");
-        for (; reply.startsWith("NS") || reply.equals("EX") || ItemRestorer.isNameDone(reply); reply = node.line()) {
+        for (;
+                reply.startsWith("NS") || ItemRestorer.isMarkNeedless(reply) || ItemRestorer.isNameDone(reply);
+                reply = node.line()) {
             existing += reply.startsWith("NS") ? 1 : 0;
         }
         require("MN", reply);

@@ -47,6 +47,15 @@ final class Source {
         return header != null;
     }
 
+    /** Returns whether the replica sends nothing for this long, although it still owes its first line. */
+    boolean isQuiet(int millis) {
+        try {
+            return header == null && connection.isQuiet(millis);
+        } catch (IOException e) {
+            return false; // awaitHeader reports the lost connection
+        }
+    }
+
     /** Waits until the replica has captured its items. */
     Header awaitHeader() throws LostException {
         try {

@@ -209,6 +209,23 @@ class RestorationTest {
         assertThat(isPageStale(cluster)).isFalse();
     }
 
+    /** By the clocks of the new nodes, the item expires as soon as it is stored. A client's delete has the same effect. */
+    @Test
+    void aStaleItemThatIsGoneBeforeItsMarkDoesNotStopTheRestore() throws IOException, InterruptedException {
+        long daySeconds = 86_400;
+        OneThreadCluster old = small(List.of());
+        old.set(1, "page", "old");
+        long date = old.clock(1).wallMillis() / 1_000 + 40 * daySeconds;
+        assertThat(old.client(1).ask("md page I T" + date)).isEqualTo("HD");
+        byte[] backup = backupOf(old);
+        OneThreadCluster cluster = small(List.of());
+        cluster.nodes().forEach(node -> cluster.skew(node, 50 * daySeconds * 1_000));
+
+        assertThat(restore(cluster, backup, true).stored()).isOne();
+
+        assertThat(cluster.client(1).ask("mg page")).isEqualTo("EN");
+    }
+
     @Test
     void aContinuedRestoreMarksTheStaleItemThatTheFirstRestoreHasOnlyStored() throws IOException, InterruptedException {
         OneThreadCluster cluster = small(List.of());

@@ -246,6 +246,34 @@ class BackupMomentTest {
     }
 
     @Test
+    void aReplicaThatIsBeingRefilledDoesNotHideALostMajority() {
+        start(3, 1);
+        int leader = cluster.leaderOf(0);
+        int refilled = cluster.followerOf(0);
+        cluster.restartEmpty(refilled);
+        cluster.runUntil(
+                () -> cluster.raft(refilled) != null && cluster.raft(refilled).leader() > 0,
+                20_000,
+                "the new replica knows the leader");
+        cluster.kill(leader);
+
+        assertThatThrownBy(this::backUp).hasMessageContainingAll("node " + leader + " at", "backup --data");
+    }
+
+    @Test
+    void aBackupDoesNotWaitForALeaderThatIsCutOffFromItsFollowers() throws Exception {
+        start(3, 8);
+        String key = cluster.keyOf(cluster.ledBy(1).get(0), 0);
+        cluster.set(1, key, "v");
+        cluster.isolate(1);
+        long beganMillis = cluster.nowMillis();
+
+        assertThat(backUp()).containsEntry(key, "v");
+
+        assertThat(cluster.nowMillis() - beganMillis).isLessThan(10_000);
+    }
+
+    @Test
     void aBackupWaitsForAMajorityThatReturnsSoon() throws Exception {
         start(3, 4);
         cluster.set(1, "key", "v");
