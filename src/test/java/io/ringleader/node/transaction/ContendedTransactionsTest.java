@@ -7,9 +7,11 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.Bank;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.proxy.ProxyOptions;
+import io.ringleader.store.PartitionStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +23,7 @@ class ContendedTransactionsTest {
             new ArrayList<>(cluster.nodes().stream().map(OneThreadCluster::host).toList());
     private final String a = cluster.keyOf(0, 0);
     private final String b = cluster.keyOf(1, 0);
+    private final String free = cluster.keyOf(0, 1);
     private final String setsBoth = Bank.transaction(TextClient.set(a, 0, "1"), TextClient.set(b, 0, "1"));
     private int delayMillis = 10;
 
@@ -67,6 +70,15 @@ class ContendedTransactionsTest {
     @ParameterizedTest
     @ValueSource(ints = {30, 45, 60, 80})
     void aReadOfAContendedKeyKeepsItsPlace(int linkMillis) {
+        assertThat(longestMillisOfGet(a, linkMillis)).isLessThan(15L * linkMillis);
+    }
+
+    @Test
+    void aGetOfAContendedKeyAndAFreeKeyKeepsItsPlace() {
+        assertThat(longestMillisOfGet(a + " " + free, 80)).isLessThan(15L * 80);
+    }
+
+    private long longestMillisOfGet(String keys, int linkMillis) {
         delayMillis = linkMillis;
         TextClient reader = atNewProxy();
         for (int rival = 0; rival < 3; rival++) {
@@ -76,10 +88,54 @@ class ContendedTransactionsTest {
         for (int i = 0; i < 40; i++) {
             cluster.runMillis(7 * i);
             long millis =
-                    cluster.millisOf(() -> assertThat(reader.ask("get " + a)).endsWith("END"));
+                    cluster.millisOf(() -> assertThat(reader.ask("get " + keys)).endsWith("END"));
             longestMillis = Math.max(longestMillis, millis);
         }
-        assertThat(longestMillis).isLessThan(15L * linkMillis);
+        return longestMillis;
+    }
+
+    /** Returns a proxy whose links take this time in each direction. All other links stay as they are. */
+    private SimProxy proxyBehind(int linkMillis) {
+        SimProxy proxy = new SimProxy(cluster, hosts.size()).awaitReady();
+        hosts.add(proxy.host);
+        cluster.world().latency(20_000, 60_000);
+        for (int node : cluster.nodes()) {
+            cluster.world().delayLink(proxy.host, OneThreadCluster.host(node), linkMillis);
+            cluster.world().delayLink(OneThreadCluster.host(node), proxy.host, linkMillis);
+        }
+        return proxy;
+    }
+
+    @Test
+    void aReadOfAFreeKeyWaitsOnlyOneDelayIfItsRouterHasForgottenTheContendedKey() {
+        SimProxy proxy = proxyBehind(1);
+        TextClient ofContended = proxy.client();
+        TextClient ofFree = proxy.client();
+        for (int rival = 0; rival < 3; rival++) {
+            writeWithoutBreak(proxyBehind(150).client(), new ArrayList<>());
+        }
+        for (int i = 0; i < 12; i++) {
+            cluster.runMillis(1_500 + 37 * i);
+            ofContended.send("get " + a, answer -> {});
+            assertThat(cluster.millisOf(() -> ofFree.value(free))).isLessThan(70);
+        }
+    }
+
+    @Test
+    void aReadOfAFreeKeyWaitsOnlyOneDelayIfItWasSentBeforeItsRouterLearnedOfTheLock() {
+        SimProxy proxy = proxyBehind(30);
+        List<TextClient> clients = Stream.generate(proxy::client).limit(3).toList();
+        clients.forEach(client -> client.ask("version"));
+        proxyBehind(220).client().send(setsBoth, answer -> {});
+        PartitionStore store =
+                cluster.probe(cluster.leaderOf(0)).store().stores().get(0);
+        cluster.runUntil(() -> store.lockedKeys() > 0, 2_000, "the key is locked");
+        cluster.world().latency(20_000, 20_000); // the last two reads share a batch
+        clients.get(0).send("get " + a, answer -> {});
+        cluster.runMillis(70); // the replica's answer is on its way
+        clients.get(1).send("get " + a, answer -> {});
+        long twoRoundTripsAndOneDelay = 4 * 30 + 70;
+        assertThat(cluster.millisOf(() -> clients.get(2).value(free))).isLessThan(twoRoundTripsAndOneDelay);
     }
 
     @Test
