@@ -43,7 +43,7 @@ spec:
       containers:
         - name: ringleader
           {{- include "ringleader.container" . | nindent 10 }}
-          command: [sh, -c, "exec ringleader serve --config /etc/ringleader/cluster.toml --node $((${HOSTNAME##*-} + 1))"]
+          command: [sh, -c, "exec ringleader serve --config /etc/ringleader/cluster.toml --node $((${HOSTNAME##*-} + 1)){{ if eq (toString .Values.order) "key" }} --order=key{{ end }}"]
           ports:
             - { name: client, containerPort: 11211 }
             - { name: peer, containerPort: 12211 }

@@ -2,6 +2,7 @@
 nodes: 6
 partitions: 64
 allowOutage: true
+order: key
 settings:
   cluster: { partition_keys: true, reads: local, refuse_flush_all: true }
   ring: { load_factor: 1.25 }

@@ -11,7 +11,8 @@ chart=(deploy/helm --namespace db --kube-version 1.29.0)
 helm lint --strict --quiet "${chart[@]}"
 helm lint --strict --quiet "${chart[@]}" --values $here/every-value.yaml
 helm template cache "${chart[@]}" --values $here/every-value.yaml | sed -n 's/.*--settings=//p' | base64 -d | diff $here/every-value.toml -
-for mistake in nodes=2 nods=5 settings.cluster.name=shop resources.limits.memory=null fullnameOverride=Shop; do
+helm template cache "${chart[@]}" --set order=key | grep 'ringleader serve .* --order=key"' >/dev/null
+for mistake in nodes=2 order=keys nods=5 settings.cluster.name=shop resources.limits.memory=null fullnameOverride=Shop; do
     if helm template cache "${chart[@]}" --set $mistake &>/dev/null; then
         echo "The schema of the chart accepts $mistake." >&2
         exit 1

@@ -15,6 +15,7 @@ import java.util.function.Predicate;
  * @param http address for browsers and monitoring; empty if there is none
  * @param zone the part of the installation that may fail as a whole, such as a rack; empty if the node fails alone
  * @param leads false if the node should lead a partition only if no other voter can
+ * @param order for the clients of this node. It comes from the option {@code --order}, and is not in the file
  */
 public record NodeConfig(
         int id,
@@ -24,7 +25,21 @@ public record NodeConfig(
         Listening listening,
         Optional<HostPort> http,
         Optional<String> zone,
-        boolean leads) {
+        boolean leads,
+        CommandOrder order) {
+    /** A node with the default order. */
+    public NodeConfig(
+            int id,
+            HostPort client,
+            HostPort peer,
+            Path data,
+            Listening listening,
+            Optional<HostPort> http,
+            Optional<String> zone,
+            boolean leads) {
+        this(id, client, peer, data, listening, http, zone, leads, CommandOrder.CONNECTION);
+    }
+
     /** A node that listens at the addresses that others connect to, and has no HTTP port and no zone. */
     public NodeConfig(int id, HostPort client, HostPort peer, Path data) {
         this(
@@ -74,7 +89,12 @@ public record NodeConfig(
                         listening.socket()),
                 http.map(address -> widen(address, clientHost(), isIpv6)),
                 zone,
-                leads);
+                leads,
+                order);
+    }
+
+    public NodeConfig withOrder(CommandOrder other) {
+        return new NodeConfig(id, client, peer, data, listening, http, zone, leads, other);
     }
 
     private static HostPort widen(HostPort address, String announced, Predicate<String> isIpv6) {

@@ -1,6 +1,7 @@
 package io.ringleader.proxy;
 
 import io.ringleader.config.Budgets;
+import io.ringleader.config.CommandOrder;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Limits;
 import io.ringleader.config.Schema;
@@ -25,6 +26,7 @@ public record ProxyOptions(
         Optional<String> cluster,
         Optional<String> zone,
         ProxyListening listen,
+        CommandOrder order,
         Map<String, String> passwords,
         long heapBytes,
         long maxConnections) {
@@ -47,28 +49,35 @@ public record ProxyOptions(
                 Optional.empty(),
                 Optional.empty(),
                 new ProxyListening(List.of(listen), List.of(), false),
+                CommandOrder.CONNECTION,
                 passwords,
                 heapBytes,
                 maxConnections);
     }
 
     public ProxyOptions withOnlyServers() {
-        return new ProxyOptions(servers, true, cluster, zone, listen, passwords, heapBytes, maxConnections);
+        return new ProxyOptions(servers, true, cluster, zone, listen, order, passwords, heapBytes, maxConnections);
     }
 
     public ProxyOptions withCluster(String name) {
         return new ProxyOptions(
-                servers, onlyServers, Optional.of(name), zone, listen, passwords, heapBytes, maxConnections);
+                servers, onlyServers, Optional.of(name), zone, listen, order, passwords, heapBytes, maxConnections);
     }
 
     public ProxyOptions withZone(String name) {
         return new ProxyOptions(
-                servers, onlyServers, cluster, Optional.of(name), listen, passwords, heapBytes, maxConnections);
+                servers, onlyServers, cluster, Optional.of(name), listen, order, passwords, heapBytes, maxConnections);
+    }
+
+    public ProxyOptions withOrder(CommandOrder other) {
+        return new ProxyOptions(
+                servers, onlyServers, cluster, zone, listen, other, passwords, heapBytes, maxConnections);
     }
 
     public ProxyOptions withTrustedLocalClients() {
         ProxyListening trusting = new ProxyListening(listen.addresses(), listen.sockets(), true);
-        return new ProxyOptions(servers, onlyServers, cluster, zone, trusting, passwords, heapBytes, maxConnections);
+        return new ProxyOptions(
+                servers, onlyServers, cluster, zone, trusting, order, passwords, heapBytes, maxConnections);
     }
 
     /** Returns the accounts of clients; empty if there are no logins. */

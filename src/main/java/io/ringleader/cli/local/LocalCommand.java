@@ -3,14 +3,17 @@ package io.ringleader.cli.local;
 import io.ringleader.cli.client.Leaders;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.serve.OrderOption;
 import io.ringleader.config.ClusterConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ringleader local}: runs a whole cluster on this machine until Ctrl-C, with one process per node. */
@@ -75,6 +78,9 @@ public final class LocalCommand implements Callable<Integer> {
             description = "Also run a proxy, at the base port plus 3000. Its clients stay connected when a node dies.")
     private boolean hasProxy;
 
+    @Mixin
+    OrderOption order;
+
     @Option(
             names = "--quiet",
             description = "Write the logs to files in DIR/logs. Print only the banner, failures of the start,"
@@ -93,9 +99,12 @@ public final class LocalCommand implements Callable<Integer> {
                 new MergedLog(System.out, terminal, isQuiet ? Optional.of(LogFiles.in(data)) : Optional.empty());
         Supervisor.Timing timing =
                 Supervisor.Timing.usual(cluster.config().timeouts().stopMillis());
-        Optional<LocalProxy> proxy =
-                hasProxy ? Optional.of(new LocalProxy(cluster.config(), log, timing)) : Optional.empty();
-        String[] options = hasProxy ? new String[] {"--allow-proxies"} : new String[0];
+        Optional<LocalProxy> proxy = hasProxy
+                ? Optional.of(new LocalProxy(cluster.config(), order.arguments(), log, timing))
+                : Optional.empty();
+        String[] options = Stream.concat(
+                        hasProxy ? Stream.of("--allow-proxies") : Stream.empty(), order.arguments().stream())
+                .toArray(String[]::new);
         Supervisor supervisor = new Supervisor(
                 cluster.nodes(),
                 node -> NodeCommand.of(cluster.fileOf(node), cluster.share(), node.id(), options),

@@ -24,6 +24,7 @@ final class LocalProxy {
     private static final long START_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final ClusterConfig config;
+    private final List<String> options;
     private final MergedLog log;
     private final Supervisor.Timing timing;
     private final int port;
@@ -39,7 +40,8 @@ final class LocalProxy {
     private volatile boolean hasFailed;
     private long startNanos;
 
-    LocalProxy(ClusterConfig config, MergedLog log, Supervisor.Timing timing) {
+    LocalProxy(ClusterConfig config, List<String> options, MergedLog log, Supervisor.Timing timing) {
+        this.options = options;
         this.config = config;
         this.log = log;
         this.timing = timing;
@@ -135,6 +137,7 @@ final class LocalProxy {
         List<String> arguments = new ArrayList<>(
                 List.of("proxy", "--servers", servers, "--listen", HOST + ":" + port, "--exit-with-parent"));
         arguments.add("--cluster=" + config.name());
+        arguments.addAll(options);
         config.settings().find(Schema.AUTH_FILE).ifPresent(file -> arguments.add("--auth-file=" + file));
         return arguments;
     }

@@ -59,6 +59,7 @@ final class ProxyProcess {
                 given.cluster(),
                 given.zone(),
                 given.listen(),
+                given.order(),
                 passwords,
                 heapBytes,
                 maxConnections(heapBytes, descriptors));

@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
         description = {
             "Runs one node, until SIGTERM or Ctrl-C.",
             "With --config and --node, the node belongs to a cluster. Otherwise it is a single node, which takes the"
-                    + " other options."
+                    + " other options. --allow-proxies and --order work in both cases."
         },
         sortOptions = false,
         mixinStandardHelpOptions = true)
@@ -54,7 +54,7 @@ public final class ServeCommand extends Subcommand {
     private static final long NOTE_SECONDS = 5;
 
     private static final Set<String> WITH_A_FILE =
-            Set.of("--config", "--node", "--allow-proxies", "--exit-with-parent");
+            Set.of("--config", "--node", "--allow-proxies", "--order", "--exit-with-parent");
 
     @Option(names = "--config", paramLabel = "FILE", description = "The cluster's configuration file.")
     private Path file;
@@ -153,7 +153,8 @@ public final class ServeCommand extends Subcommand {
                 requireAlone(self.data());
                 requireSamePartitionKeys(config, self.data());
             }
-            NodeConfig listening = self.listeningAsAnnounced(ListenAddress::isOnlyIpv6);
+            NodeConfig listening =
+                    self.listeningAsAnnounced(ListenAddress::isOnlyIpv6).withOrder(single.order.get());
             OptionalLong noted = HeapNote.read(self.data());
             RestartingNode opened = new RestartingNode(
                     config.withNode(listening),

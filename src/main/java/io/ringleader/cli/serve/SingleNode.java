@@ -110,10 +110,11 @@ final class SingleNode {
             description = "Let clients stop the node with the command shutdown.")
     private boolean allowsShutdown;
 
-    @Option(
-            names = "--allow-proxies",
-            description = "Accept \"ringleader proxy\". This option also works with --config.")
+    @Option(names = "--allow-proxies", description = "Accept \"ringleader proxy\".")
     boolean allowsProxies;
+
+    @Mixin
+    OrderOption order;
 
     @Option(
             names = "--partition-keys",

@@ -40,6 +40,16 @@ final class Cancellation {
         client.quit();
     }
 
+    /**
+     * Called when a write with {@code noreply} has failed, before {@link #giveUpFrom}. With {@link KeyOrder}, later commands
+     * may have results already. They get no replies, because a reply would make the client believe that the write has succeeded.
+     */
+    void dropRepliesBehind(long write) {
+        if (step.hasKeyOrder() && write < step.end()) {
+            step.endAt(write + 1);
+        }
+    }
+
     /** Gives up all later commands if the first command has failed, and no reply may follow its error. */
     void giveUpIfLastReply(Command first) {
         if (first.isLine && first.reply != null && first.reply.isLastIfFailed()) {

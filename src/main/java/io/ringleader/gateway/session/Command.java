@@ -55,6 +55,8 @@ final class Command implements Encodable {
 
     /** Whether the router owes this command a result. */
     boolean isInFlight;
+    /** Whether the router has got this write, so that it may have taken effect. The session never sends it again. */
+    boolean isSentWrite;
 
     int partition;
     private long keyHash;
@@ -206,7 +208,9 @@ final class Command implements Encodable {
     void onSent() {
         Invariant.require(
                 !isInFlight && result == null, "a command is sent only if it neither has nor awaits a result");
+        Invariant.require(!isSentWrite, "a session sends a write only once");
         isInFlight = true;
+        isSentWrite = isWrite();
         if (unawaited != null) {
             unawaited.onSent();
         }
@@ -222,6 +226,7 @@ final class Command implements Encodable {
 
     void onOverLimit() {
         isOverLimit = true;
+        isSentWrite = false;
     }
 
     void remember(AccessHints found) {
@@ -311,6 +316,11 @@ final class Command implements Encodable {
     /** Whether this plain command goes through the log. */
     boolean isWrite() {
         return kind != Kind.READ;
+    }
+
+    /** Whether this plain command is a write that returns a value, such as {@code gat}. */
+    boolean isWriteWithValue() {
+        return isWrite() && expectedBytes > 0;
     }
 
     /** Whether this command changes data, and has no result yet. */

@@ -3,6 +3,7 @@ package io.ringleader.gateway.session;
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.isAudited;
 
+import io.ringleader.config.CommandOrder;
 import java.util.Set;
 
 /**
@@ -10,10 +11,19 @@ import java.util.Set;
  *
  * <p>A command that arrives later joins the step if it could have been a part of the step from the beginning. Otherwise
  * a client that sends its next command after each reply would always wait for its slowest command.
+ *
+ * <p>With {@link KeyOrder}, writes may follow a read in the same step. If the step {@linkplain #endAt ends} before this
+ * read, these writes are behind the step although they have begun. They keep their results, and join a later step without
+ * being sent again.
  */
 final class CurrentStep {
+    /** An audit compares a command with this many earlier commands. */
+    private static final int AUDITED_COMMANDS = 64;
+
     final Together together = new Together();
     private final CommandQueue queue;
+    /** Null in the default order. */
+    private final KeyOrder keyOrder;
 
     private long end;
     /** Whether later commands may still join this step. */
@@ -21,8 +31,9 @@ final class CurrentStep {
     /** Number of results that the router or the coordinator still owes this step, including the ignored results. */
     private int missing;
 
-    CurrentStep(CommandQueue queue) {
+    CurrentStep(CommandQueue queue, CommandOrder order) {
         this.queue = queue;
+        keyOrder = order == CommandOrder.KEY ? new KeyOrder(queue, together) : null;
     }
 
     /** Returns the number of the first command behind this step. */
@@ -32,6 +43,10 @@ final class CurrentStep {
 
     boolean isEmpty() {
         return queue.head() == end;
+    }
+
+    boolean hasKeyOrder() {
+        return keyOrder != null;
     }
 
     boolean hasInFlight() {
@@ -46,6 +61,9 @@ final class CurrentStep {
     /** Begins a new step. */
     void clear() {
         together.clear();
+        if (keyOrder != null) {
+            keyOrder.clear();
+        }
         mayGrow = true;
     }
 
@@ -56,14 +74,28 @@ final class CurrentStep {
         return mayGrow && end < queue.tail();
     }
 
-    /** Whether this plain command may be in flight together with the commands of this step. */
+    /** Whether this plain command, the first behind the step, may be in flight together with the commands of this step. */
     boolean admits(Command next) {
-        return together.admits(next);
+        return keyOrder == null ? together.admits(next) : keyOrder.admits(end);
     }
 
     /** Adds the first command behind this step, and returns its number. */
     long addNext() {
         return end++;
+    }
+
+    /** Called when a plain command joins this step. */
+    void onJoined(Command command) {
+        together.add(command);
+        if (keyOrder != null) {
+            keyOrder.add(command);
+        }
+    }
+
+    void onLineJoined(Command line, long number) {
+        if (keyOrder != null) {
+            keyOrder.addLine(line, number);
+        }
     }
 
     /** Adds the first command of the queue if the step is empty. A line may be ready before it has joined a step. */
@@ -75,10 +107,13 @@ final class CurrentStep {
         mayGrow = false;
     }
 
-    /** Ends this step before the command, so that the step no longer grows. Forgets the results from this command on. */
+    /**
+     * Ends this step before the command, so that the step no longer grows. Forgets the results from this command on, except
+     * for the results of writes.
+     */
     void endAt(long number) {
         for (long later = number; later < end && queue.has(later); later++) {
-            if (queue.get(later).type == Command.Type.PLAIN) {
+            if (!queue.get(later).isSentWrite && queue.get(later).type == Command.Type.PLAIN) {
                 queue.forgetResult(queue.get(later));
             }
         }
@@ -89,12 +124,10 @@ final class CurrentStep {
     // ---- which commands are in flight
 
     void onSent(Command command, long number) {
-        together.add(command);
+        onJoined(command);
         missing++;
         command.onSent();
-        expect(
-                !isAudited() || (mayPass(command, queue.head()) && mayPass(command, number - 1)),
-                "commands take effect in their order");
+        expect(!isAudited() || keepsOrder(command, number), "commands take effect in their order");
     }
 
     /** Counts the result or the failure of a command. Returns the command, or null if it has left the queue. */
@@ -118,6 +151,20 @@ final class CurrentStep {
     }
 
     // ---- assertions
+
+    private boolean keepsOrder(Command command, long number) {
+        if (keyOrder == null) {
+            return mayPass(command, queue.head()) && mayPass(command, number - 1);
+        }
+        for (long each = Math.max(queue.head(), number - AUDITED_COMMANDS); each < number; each++) {
+            Command earlier = queue.get(each);
+            boolean isSameKey = earlier.type == Command.Type.PLAIN && earlier.keyHash() == command.keyHash();
+            if (isSameKey && (earlier.isWrite() != command.isWrite() || earlier.valueLimit != ValueLimit.NONE)) {
+                return false;
+            }
+        }
+        return true;
+    }
 
     /** Returns whether the command need not wait for the command with this number. Checks {@link Together}. */
     private boolean mayPass(Command command, long number) {

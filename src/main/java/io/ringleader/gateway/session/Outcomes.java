@@ -74,6 +74,9 @@ final class Outcomes {
         stats.onFailure(command.reply);
         ByteWriter line = new ByteWriter();
         failure.writeAs(command.reply, line);
+        if (write && !command.reply.reportsFailures()) {
+            cancellation.dropRepliesBehind(number);
+        }
         if (write && (!command.reply.reportsFailures() || (failure.isUncertain() && cancellation.hasLaterCommands()))) {
             cancellation.giveUpFrom(number);
         }

@@ -76,12 +76,12 @@ final class Refusals {
     }
 
     /**
-     * Fails a command of the current step. A read behind the step is sent again, so its failure is usually ignored.
+     * Fails a write, or a read of the current step. A read behind the step is sent again, so its failure is usually ignored.
      *
      * @param command null if it has left the queue
      */
     void onRouterFailure(Command command, long number, boolean write, Failure failure) {
-        if (command != null && command.type == Command.Type.PLAIN && number < step.end()) {
+        if (command != null && command.type == Command.Type.PLAIN && (write || number < step.end())) {
             outcomes.fail(number, write, failure);
         } else if (command != null && isOfNextGet(command)) {
             refuseFirst(false, failure); // otherwise the repeated get would wait for the same partition again

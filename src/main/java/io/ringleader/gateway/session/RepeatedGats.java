@@ -70,7 +70,8 @@ final class RepeatedGats {
                 continue;
             }
             write.expect(room.largestResult(write));
-            if (cancellation.hasGivenUp(number) || queue.skipsToEnd() || deadline.hasPassed(nowNanos)) {
+            boolean hasGatFailed = queue.skipsToEnd() && write.group == queue.first().group;
+            if (cancellation.hasGivenUp(number) || hasGatFailed || deadline.hasPassed(nowNanos)) {
                 write.limit(ValueLimit.NONE);
                 outcomes.fail(number, true, CommandDeadline.error(true));
             } else if (answers.claimForReplies()

@@ -29,7 +29,7 @@ final class SessionParts {
         this.wakeSession = wakeSession;
         queue = new CommandQueue(services.memory().reader, services.stats());
         client = new ClientConnection(services, queue);
-        step = new CurrentStep(queue);
+        step = new CurrentStep(queue, services.order());
         answers = new Answers(client, services, queue, wakeSession);
         room = new StepRoom(client, services, queue, answers, step.together);
         deadline = new CommandDeadline(services, client, queue);

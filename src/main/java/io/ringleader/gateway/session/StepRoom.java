@@ -4,6 +4,7 @@ import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Regions;
+import io.ringleader.config.CommandOrder;
 
 /** Claims memory for the results of a step before its commands are sent, and chooses the step's {@link ValueLimit}. */
 final class StepRoom {
@@ -15,6 +16,9 @@ final class StepRoom {
 
     /** The limit of all writes of this step, which are the keys of one gat; {@link ValueLimit#NONE} if they have none. */
     private int valueLimit = ValueLimit.NONE;
+
+    /** With {@link KeyOrder}, each write has its own limit. Whether a write of this step has got a limit. */
+    private boolean hasOwnLimits;
 
     /** The {@link Command#expectedBytes} of the commands in flight. */
     private long expectedBytes;
@@ -31,6 +35,7 @@ final class StepRoom {
     void clear() {
         expect(expectedBytes == 0, "a finished step expects no results");
         valueLimit = ValueLimit.NONE;
+        hasOwnLimits = false;
     }
 
     void onSent(Command command) {
@@ -55,15 +60,37 @@ final class StepRoom {
         if (next.get != null && next.get.isSentWhole()) {
             return number > next.get.first || answers.claimForGet(next.get, expectedBytes);
         }
+        if (next.isWriteWithValue() && services.order() == CommandOrder.KEY) {
+            return claimInKeyOrder(next, isFirst);
+        }
         valueLimit = isFirst ? limitFor(number) : valueLimit;
         if (valueLimit != ValueLimit.NONE) {
-            return (isFirst || (together.isInGroup(next) && next.group != Command.READS_OF_LOG)) && claimLimit(next);
+            return (isFirst || (together.isInGroup(next) && next.group != Command.READS_OF_LOG))
+                    && claimLimit(next, valueLimit);
         }
         // A gat behind other writes has no limit. If it would need a batch of its own, it gets a limit in the next
         // step.
         boolean awaitsLimit =
                 !together.isInGroup(next) && mayHaveLimit(next) && !fitsInBatch(expectedBytes + next.expectedBytes);
         return next.expectedBytes == 0 || (!awaitsLimit && claimExpected(next, isFirst));
+    }
+
+    /**
+     * Gives the write a limit if the claims of the step leave room to repeat a write with the largest value. No later write
+     * of the step has the same key, so a repetition keeps the order.
+     */
+    private boolean claimInKeyOrder(Command write, boolean isFirst) {
+        int limit = services.valueLimit().bytes();
+        long bytes = queue.answerBytes()
+                + Regions.of((long) write.length() + limit + Command.OVERHEAD_BYTES)
+                + Regions.of(largestResult(write));
+        if (mayHaveLimit(write) && bytes <= services.memory().answers.size().reserveBytes()) {
+            hasOwnLimits = true;
+            return claimLimit(write, limit);
+        }
+        write.expect(largestResult(write));
+        write.limit(ValueLimit.NONE);
+        return (isFirst || !hasOwnLimits) && claimExpected(write, isFirst);
     }
 
     /** Claims the {@link Command#expectedBytes} of a command without a limit. */
@@ -82,8 +109,7 @@ final class StepRoom {
     }
 
     private boolean mayHaveLimit(Command command) {
-        return command.isWrite()
-                && command.expectedBytes > 0
+        return command.isWriteWithValue()
                 && services.valueLimit().bytes() < services.limits().itemMaxBytes();
     }
 
@@ -130,13 +156,13 @@ final class StepRoom {
         return limit;
     }
 
-    private boolean claimLimit(Command write) {
-        write.expect(write.length() + valueLimit + Command.OVERHEAD_BYTES);
+    private boolean claimLimit(Command write, int limit) {
+        write.expect(write.length() + limit + Command.OVERHEAD_BYTES);
         if (!answers.claimFor(write, write.partition)) {
             write.expect(largestResult(write)); // the write may begin a later step without a limit
             return false;
         }
-        write.limit(valueLimit);
+        write.limit(limit);
         return true;
     }
 

@@ -17,6 +17,7 @@ import io.ringleader.store.command.ByteWriter;
  * partitions, which have separate logs. If both commands began at once, another client could get the lock and still read
  * the old value. So the commands begin in steps. A <i>step</i> is the longest beginning of the queue that may be in flight
  * {@link Together}, such as reads, or writes to one partition. The next step begins when this step is answered.
+ * With {@code --order key}, steps are longer, see {@link KeyOrder}.
  */
 final class Steps implements ResultHandler {
     private final ClientServices services;
@@ -111,7 +112,9 @@ final class Steps implements ResultHandler {
             return false; // the process was frozen, so the commands are too old
         }
         if (isNewStep && !transaction.isOpen()) {
-            return refusals.refuseIfOverdue(nowNanos) || runs.begin(nowNanos) || growStep(nowNanos);
+            return refusals.refuseIfOverdue(nowNanos)
+                    || (!step.hasKeyOrder() && runs.begin(nowNanos))
+                    || growStep(nowNanos);
         }
         return growStep(nowNanos);
     }
@@ -129,6 +132,9 @@ final class Steps implements ResultHandler {
     /** Returns whether the first command behind the step may join the step. If so, the command has the memory it needs. */
     private boolean admit(long number, long nowNanos) {
         Command next = queue.get(number);
+        if (next.isSentWrite) {
+            return true; // it has begun in an earlier step, behind a read that is now repeated
+        }
         boolean beginsQuietGet = next.get == null && next.isQuietRead() && !transaction.isOpen();
         if (beginsQuietGet && !(step.admits(next) && quietGets.join(number, backpressure.isReadStalled(), nowNanos))) {
             return false;
@@ -153,11 +159,13 @@ final class Steps implements ResultHandler {
             case PLAIN -> {
                 if (transaction.isOpen()) {
                     transaction.add(command, number);
+                } else if (command.isSentWrite) {
+                    step.onJoined(command);
                 } else {
                     send(command, number, nowNanos);
                 }
             }
-            case LINE -> {} // its reply needs no partition
+            case LINE -> step.onLineJoined(command, number); // its reply needs no partition
             case TRANSACTION -> oneShots.begin(command, number, earlierWrites.sinceNanos(number, nowNanos));
             case SOLO -> solo.begin(command, number);
         }

@@ -17,6 +17,8 @@ import java.util.Set;
  * <li>All are transactions, and no two of them have a key in common. They may take effect in any order, too. This
  *     matters because many client libraries share one connection among all threads of a program.
  * </ul>
+ *
+ * <p>With {@code --order key}, a step may have more plain commands, see {@link KeyOrder}.
  */
 final class Together {
     private boolean hasCommands;
@@ -58,6 +60,10 @@ final class Together {
 
     private boolean isInPartition(Command next) {
         return next.isWrite() && (!hasCommands || (isOnePartition && next.partition == partition));
+    }
+
+    boolean hasTransactions() {
+        return hasTransactions;
     }
 
     boolean admitsTransaction(Set<Long> keys) {

@@ -3,6 +3,7 @@ package io.ringleader.cli.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.config.CommandOrder;
 import io.ringleader.proxy.ProxyListening;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,18 @@ class ProxyCommandTest {
     void anEmptyNameMeansAnyCluster() {
         assertThat(checked("--servers=a", "--cluster=").cluster()).isEmpty();
         assertThat(checked("--servers=a", "--cluster=shop").cluster()).contains("shop");
+    }
+
+    @Test
+    void theOrderIsThatOfTheConnectionUnlessYouChooseKey() {
+        assertThat(checked("--servers=a").order()).isEqualTo(CommandOrder.CONNECTION);
+        assertThat(checked("--servers=a", "--order", "key").order()).isEqualTo(CommandOrder.KEY);
+    }
+
+    @Test
+    void aWrongOrderIsRefusedWithTheRightValues() {
+        assertThatThrownBy(() -> checked("--servers=a", "--order=keys"))
+                .hasMessageContainingAll("--order", "\"keys\" must be connection or key");
     }
 
     @Test
