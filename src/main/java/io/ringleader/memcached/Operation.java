@@ -10,7 +10,7 @@ public enum Operation {
     /** Get and touch. This is a write, because it changes the expiry. */
     GAT(Kind.WRITE),
     GATS(Kind.WRITE),
-    SET(Kind.SET),
+    SET(Kind.WRITE),
     ADD(Kind.WRITE),
     REPLACE(Kind.WRITE),
     APPEND(Kind.WRITE),

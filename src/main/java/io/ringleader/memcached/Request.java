@@ -137,15 +137,9 @@ public final class Request implements Encodable {
         return noreply;
     }
 
-    /**
-     * What the command needs from the store. The kind of a set is usually {@link Kind#SET}. But a set whose item
-     * expires immediately is in fact a delete, so it has the kind of a delete, {@link Kind#WRITE}.
-     */
+    /** What the command needs from the store. */
     public Kind kind() {
-        if (meta != null) {
-            return meta.kind();
-        }
-        return op == Operation.SET && exptime < 0 ? Kind.WRITE : op.kind();
+        return meta != null ? meta.kind() : op.kind();
     }
 
     /**

@@ -21,9 +21,6 @@ public interface RequestHandler {
     /** What a command needs from the store. */
     enum Kind {
         READ,
-        /** A write that does not depend on the old item. */
-        SET,
-        /** Any other write. */
         WRITE
     }
 

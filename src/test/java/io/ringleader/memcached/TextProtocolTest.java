@@ -301,7 +301,7 @@ class TextProtocolTest {
         new Wire(LIMITS, handler, false)
                 .feed("get a b c d e f g\r\ngat 1 a b c\r\nset a 0 0 0\r\n\r\nversion\r\nfoo\r\n");
         assertThat(handler.begins)
-                .containsExactly("READ 3", "READ 3", "READ 1", "WRITE 3", "SET 1", "LOCAL 1", "LOCAL 1");
+                .containsExactly("READ 3", "READ 3", "READ 1", "WRITE 3", "WRITE 1", "LOCAL 1", "LOCAL 1");
     }
 
     @Test

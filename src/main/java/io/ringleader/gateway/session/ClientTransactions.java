@@ -119,6 +119,10 @@ public final class ClientTransactions {
         return coordinator.isChanging(keyHash) || router.status.isWriting(partition, keyHash);
     }
 
+    long runMaxBytes() {
+        return coordinator.runMaxBytes();
+    }
+
     boolean admitsRun(TransactionPlan plan) {
         return coordinator.admitsRun(plan);
     }

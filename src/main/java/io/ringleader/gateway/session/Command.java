@@ -50,7 +50,10 @@ final class Command implements Encodable {
     // Only for PLAIN
 
     Kind kind;
-    /** Commands of the same kind and group may take effect in any order, see {@link Together}. */
+    /**
+     * Commands of the same kind and group may take effect in any order, see {@link Together}. All reads are one group,
+     * because they change nothing. A write is a group of its own. Only the keys of one {@code gat} share a group.
+     */
     long group;
 
     /** Whether the router owes this command a result. */
@@ -132,32 +135,11 @@ final class Command implements Encodable {
      */
     void route(Request request, int toPartition, long hash, long firstKey, MultiKeyGet ofKeys) {
         kind = request.kind();
-        group = groupOf(request, firstKey);
+        group = kind == Kind.READ ? 0 : firstKey;
         partition = toPartition;
         keyHash = hash;
         showsAccesses = request.showsAccesses();
         get = ofKeys;
-    }
-
-    /**
-     * Returns the group of a command among the commands of its kind:
-     *
-     * <ul>
-     * <li>All reads are one group, because they change nothing.
-     * <li>Plain sets with the same time to live are a group. Otherwise a pipeline of sets would be no faster than single
-     *     sets. Clients can still release a lock with a set: the lock usually has a different time to live than the data
-     *     that it protects, so this set waits for the data.
-     * <li>Any other write is a group of its own. Only the keys of one {@code gat} share a group.
-     * </ul>
-     *
-     * @param firstKey the number of the command for the first key in the client's line
-     */
-    private static long groupOf(Request request, long firstKey) {
-        return switch (request.kind()) {
-            case READ -> 0;
-            case SET -> request.exptime();
-            case WRITE -> firstKey;
-        };
     }
 
     void replyWith(Reply other) {

@@ -8,6 +8,7 @@ import io.ringleader.gateway.transaction.TransactionPlan;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Failure;
 import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.transaction.PreparedLimit;
 import io.ringleader.store.transaction.RunExecutor;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -23,12 +24,14 @@ import java.util.BitSet;
 final class Runs implements Coordinator.RunClient {
     /**
      * Commands become a run only if they would otherwise need at least this many steps with writes. A run waits for the
-     * disks only once, but needs several times as much processor time. For example, "set, get, set, set" needs only two
+     * disks only once, but needs several times as much processor time. For example, "set, get, set, get" needs only two
      * steps with writes. If such short sequences became runs, busy nodes would answer more slowly.
      */
     private static final int WRITE_STEPS_MIN = 3;
     /** A run of at most this many commands is tried twice before it is cut. */
     private static final int SHORT_RUN = 64;
+    /** A longer command is sent without a run, because a partition may have no room for its old and its new value. */
+    private static final int COMMAND_MAX_BYTES = PreparedLimit.LEAST_BYTES / 2;
 
     private final ClientServices services;
     private final CommandQueue queue;
@@ -122,6 +125,7 @@ final class Runs implements Coordinator.RunClient {
             return queue.head();
         }
         Together together = new Together();
+        long roomBytes = services.transactions().runMaxBytes();
         long expectedBytes = 0;
         int writeSteps = 1;
         int commands = 0;
@@ -134,7 +138,8 @@ final class Runs implements Coordinator.RunClient {
             if (next.type != Command.Type.PLAIN || next.showsAccesses || (avoidsContention && isContended(next))) {
                 break;
             }
-            if (earlierWrites.mustWait(next, nowNanos)) {
+            roomBytes -= next.length();
+            if (roomBytes < 0 || next.length() > COMMAND_MAX_BYTES || earlierWrites.mustWait(next, nowNanos)) {
                 break;
             }
             // A step also ends when the results of its gats could fill the output buffer and the room for results.

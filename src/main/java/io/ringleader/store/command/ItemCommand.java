@@ -120,14 +120,6 @@ public final class ItemCommand {
         return Options.isRead(op, options) && !hasUnixTime;
     }
 
-    /**
-     * Returns whether the command is a set that compares no cas id, so that it does not depend on the present item.
-     * Returns false for a set with a negative exptime, because such a set only removes the item.
-     */
-    public boolean isPlainSet() {
-        return op == Op.STORE && mode == Op.SET && (options & Options.COMPARE) == 0 && exptime() >= 0;
-    }
-
     /** Whether the command is an append that compares no cas id. */
     public boolean isAppend() {
         return op == Op.STORE && mode == Op.APPEND && (options & Options.COMPARE) == 0;

@@ -22,7 +22,7 @@ public final class PreparedLimit {
      */
     public static final int SHARE = 16;
 
-    private static final int LEAST_BYTES = 256 << 10;
+    public static final int LEAST_BYTES = 256 << 10;
 
     private final Items items;
     private byte rules = BatchRules.NEWEST;

@@ -99,14 +99,6 @@ class DepartureTest extends SessionHarness {
     }
 
     @Test
-    void aWriteWithNoreplyIsRepeatedEvenIfALaterWriteHasFailed() {
-        client.says("set " + key + " 0 0 1 noreply\r\n1\r\nset " + other + " 0 0 1 noreply\r\n1\r\n");
-        side.next();
-        side.fail(side.next(), BatchResult.Status.DISK_FULL);
-        assertThat(commands(repeated())).isOne();
-    }
-
-    @Test
     void aScriptThatClosesItsSideEarlyIsServedThroughAnElection() {
         client.says(delete + deleteOther);
         endInputAfter(399);

@@ -32,9 +32,9 @@ class StepsTest extends SessionHarness {
 
     @Test
     void aCommandThatArrivesLaterJoinsTheStep() {
-        client.says(set(key, 1));
+        client.says("get " + key + "\r\n");
         side.next();
-        client.says(set(other, 1));
+        client.says("get " + other + "\r\n");
         assertThat(side.next().request().partition()).isEqualTo(1);
     }
 

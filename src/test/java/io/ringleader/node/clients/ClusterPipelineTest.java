@@ -33,12 +33,38 @@ class ClusterPipelineTest {
         cluster.requireNothingLeftBehind();
     }
 
+    /** The budget for transactions has no room for all these sets at once. */
+    @Test
+    void aPipelineThatIsTooLargeForOneRunBecomesSeveralRuns() {
+        OneThreadCluster cluster = OneThreadCluster.running(12, options -> {
+            options.partitions = 16;
+            options.useDefaults(128L << 20);
+        });
+        cluster.runMillis(2_000);
+        TextClient client = cluster.client(1);
+        String value = "v".repeat(10_000);
+        long one = cluster.millisOf(() -> client.ask(TextClient.set("k0", 0, value)));
+        long all = cluster.millisOf(() -> cluster.askAll(client, commands(TextClient.set("%s", 0, value))));
+        assertThat(all).isLessThanOrEqualTo(20 * Math.max(2, one));
+    }
+
+    @Test
+    void aLargeValueMakesNoRunFail() {
+        OneThreadCluster cluster = OneThreadCluster.running(17, options -> options.useDefaults(1L << 30));
+        cluster.runMillis(2_000);
+        TextClient client = cluster.client(1);
+        List<String> sets = new ArrayList<>(commands("set %s 0 0 1\r\n1"));
+        sets.add(KEYS / 2, TextClient.set("large", 0, "v".repeat(300_000)));
+        assertThat(cluster.askAll(client, sets)).containsOnly("STORED");
+        assertThat(client.ask("stats transactions")).contains("STAT runs_cut 0\r\n");
+    }
+
     @Test
     void commandsBecomeARunOnlyIfTheyNeedManySteps() {
         OneThreadCluster cluster = OneThreadCluster.running(15, options -> options.partitions = 16);
         cluster.runMillis(2_000);
         TextClient client = cluster.client(1);
-        cluster.askAll(client, List.of("set a 0 0 1\r\n1", "get b", "set c 0 0 1\r\n1", "set d 0 0 1\r\n1"));
+        cluster.askAll(client, List.of("set a 0 0 1\r\n1", "get b", "set c 0 0 1\r\n1", "get d"));
         assertThat(client.ask("stats transactions")).contains("STAT runs 0\r\n");
         cluster.askAll(client, List.of("incr a 1", "incr b 1", "incr c 1", "incr d 1"));
         assertThat(client.ask("stats transactions")).contains("STAT runs 1\r\n");

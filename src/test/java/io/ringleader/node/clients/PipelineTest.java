@@ -6,7 +6,6 @@ import io.ringleader.gateway.BatchResult;
 import io.ringleader.gateway.BatchResult.Status;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
-import io.ringleader.node.ClientSide.Client;
 import io.ringleader.node.SessionHarness;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Result;
@@ -31,6 +30,8 @@ class PipelineTest extends SessionHarness {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "set SECOND 0 0 1\r\n1",
+                "ms SECOND 1\r\n1",
                 "delete SECOND",
                 "add SECOND 0 0 1\r\n1",
                 "replace SECOND 0 0 1\r\n1",
@@ -93,26 +94,10 @@ class PipelineTest extends SessionHarness {
     }
 
     @Test
-    void plainSetsGoSideBySideInEveryDialect() {
-        says(SET + "set SECOND 5 0 1\r\n1\r\nms FIRST 1 T0 F5 q\r\n1\r\nms SECOND 1 c MS\r\n1\r\n");
-        assertThat(side.next().request().commandCount()).isEqualTo(2);
-        assertThat(side.next().request().commandCount()).isEqualTo(2);
-        ClientSide another = new ClientSide();
-        Client binary = another.client();
-        binary.says(
-                binary(0x11, first, 0) + binary(0x01, second, 0) + binary(0x11, first, 0) + binary(0x01, second, 7));
-        int sent = another.next().request().commandCount()
-                + another.next().request().commandCount();
-        assertThat(sent).as("all but the last one, which compares").isEqualTo(3);
-    }
-
-    @Test
-    void aSetWithAnotherTimeToLiveWaitsAsItMayReleaseALock() {
-        says("set FIRST 0 1440 1\r\n1\r\nset SECOND 0 15 1\r\n0\r\nms FIRST 1 T15\r\n1\r\n");
-        Asked data = side.next();
-        assertThat(side.asked).as("the lock").isEmpty();
-        side.answer(data, Result.STORED);
-        assertThat(side.asked).as("sets with the same time to live").hasSize(2);
+    void aBinarySetWaitsForASetInAnotherPartition() {
+        client.says(binary(0x11, first, 0) + binary(0x01, second, 0));
+        assertThat(side.next().request().partition()).isZero();
+        assertThat(side.asked).isEmpty();
     }
 
     /** A storage request with an empty value. */
@@ -128,18 +113,7 @@ class PipelineTest extends SessionHarness {
         assertThat(three.request().commandCount()).isEqualTo(3);
         assertThat(side.asked).as("a set behind a delete of another partition").isEmpty();
         side.answer(three, Result.NOT_FOUND);
-        assertThat(side.asked).as("plain sets").hasSize(2);
-    }
-
-    @Test
-    void aWriteWaitsForEarlierSetsOfAllPartitions() {
-        says(SET + "set SECOND 0 0 1\r\n1\r\ndelete FIRST\r\n");
-        Asked one = side.next();
-        Asked two = side.next();
-        side.answer(one, Result.STORED);
-        assertThat(side.asked).isEmpty();
-        side.answer(two, Result.STORED);
-        assertThat(side.next().request().partition()).isZero();
+        assertThat(side.asked).as("only the next set").hasSize(1);
     }
 
     @Test

@@ -89,7 +89,7 @@ class ClusterFaultsTest {
     }
 
     @Test
-    void withoutAMajorityAPipelineIsRefusedInTheTimeOfOneCommand() {
+    void withoutAMajorityAPipelineEndsInTheTimeOfOneCommand() {
         OneThreadCluster cluster = OneThreadCluster.running(25);
         cluster.crash(2);
         cluster.crash(3);
@@ -100,7 +100,8 @@ class ClusterFaultsTest {
             client.send(TextClient.set("key" + i, 0, "v"), replies::add);
         }
         cluster.runUntil(() -> replies.size() == 200, 3_100, "all is answered");
-        assertThat(replies).allMatch(text -> text.startsWith("SERVER_ERROR not applied: partition "));
+        assertThat(replies.get(0)).startsWith("SERVER_ERROR outcome unknown");
+        assertThat(replies.subList(1, 200)).containsOnly(TextClient.LOST);
     }
 
     @Test

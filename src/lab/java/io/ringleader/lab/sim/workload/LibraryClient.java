@@ -32,9 +32,8 @@ final class LibraryClient {
     private static final int KEYS = 3;
     private static final int PAUSE_MILLIS = 150;
     private static final int HASTY_MILLIS = 500;
-    /** Plain sets and transactions need not wait for earlier ones, and a node refuses a large value at once. */
-    private static final Set<Call.Kind> MAY_OVERTAKE = Set.of(
-            Call.Kind.SET, Call.Kind.SET_TO_EXPIRE, Call.Kind.SET_TOO_LARGE, Call.Kind.META_SET, Call.Kind.TRANSACTION);
+    /** Transactions need not wait for earlier ones, and a node refuses a large value at once. */
+    private static final Set<Call.Kind> MAY_OVERTAKE = Set.of(Call.Kind.SET_TOO_LARGE, Call.Kind.TRANSACTION);
 
     private final SimCluster cluster;
     private final OwnKeys plan;
@@ -93,7 +92,6 @@ final class LibraryClient {
             Call.Kind kind = plan.kinds.get(random.nextInt(plan.kinds.size()));
             // The answer to such a command says nothing about an earlier command without an answer.
             boolean mustBeQuiet = quiet && MAY_OVERTAKE.contains(kind);
-            kind = mustBeQuiet && kind == Call.Kind.META_SET ? Call.Kind.SET_TO_EXPIRE : kind;
             boolean wanted = mustBeQuiet || random.nextDouble() < plan.quietShare;
             Call call = Call.draw(kind, Draws.some(random, keys, KEYS), values.newWord(), wanted, cluster.options());
             pipeline.add(call);

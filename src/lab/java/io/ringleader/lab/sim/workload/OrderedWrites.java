@@ -1,9 +1,11 @@
 package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -25,17 +27,33 @@ final class OrderedWrites extends PausingClients<SimCluster> {
     private static final int WRITER = 0;
     private static final int READER = 1;
 
+    private enum Change {
+        SET,
+        APPEND,
+        REPLACE,
+        INCR,
+        TRANSACTION
+    }
+
     /**
      * A row of keys. At any moment, all keys were changed equally often, or the first keys of the row were changed once
      * more than the other keys.
      */
     private static final class Row {
         final int number;
+        /** By place. */
+        final List<Change> changes = new ArrayList<>();
+
         int stored;
         int rounds;
 
-        Row(int number) {
+        /** Each kind of change may follow each kind, and often follows itself. */
+        Row(int number, Random random) {
             this.number = number;
+            while (changes.size() < KEYS) {
+                boolean repeats = !changes.isEmpty() && random.nextBoolean();
+                changes.add(repeats ? changes.get(changes.size() - 1) : Draws.pick(random, Change.values()));
+            }
         }
 
         String key(int place) {
@@ -49,12 +67,13 @@ final class OrderedWrites extends PausingClients<SimCluster> {
 
     private final Coverage coverage;
     private final TextClient[] readers;
-    private Row row = new Row(0);
+    private Row row;
 
     OrderedWrites(SimCluster cluster, Random random, Coverage coverage) {
         super(cluster, random, 2);
         this.coverage = coverage;
         pauseMaxMillis = 60;
+        row = new Row(0, random);
         readers = new TextClient[cluster.nodes().size()];
     }
 
@@ -71,13 +90,13 @@ final class OrderedWrites extends PausingClients<SimCluster> {
 
     // ---- the writer
 
-    /** The value of the second key begins with one byte, and grows by one byte in each round. */
+    /** A value that gets appends begins with one byte, and grows by one byte in each round. */
     private boolean hasRoomForBurst() {
         return 1 + row.rounds + ROUNDS_MAX <= cluster.options().itemMaxBytes;
     }
 
     private void beginRow(TextClient writer) {
-        Row next = new Row(row.number + 1);
+        Row next = new Row(row.number + 1, random);
         row = next;
         for (int place = 0; place < KEYS; place++) {
             writer.send(
@@ -98,19 +117,16 @@ final class OrderedWrites extends PausingClients<SimCluster> {
         writer.send("get " + row.key(0), done -> rest(WRITER));
     }
 
-    /**
-     * Returns the command that changes the key at this place of the row. A plain set never directly follows another
-     * plain set, because two such sets for different partitions may take effect in any order.
-     */
+    /** Returns the command that changes the key at this place of the row. */
     private String change(int place) {
         String key = row.key(place);
         String rounds = Integer.toString(row.rounds);
-        return switch (place) {
-            case 0, 2 -> TextClient.set(key, 0, rounds);
-            case 1 -> TextClient.store("append", key, 0, "x");
-            case 3 -> TextClient.store("replace", key, 0, rounds);
-            case 4 -> "incr " + key + " 1";
-            default -> transaction(key, rounds);
+        return switch (row.changes.get(place)) {
+            case SET -> TextClient.set(key, 0, rounds);
+            case APPEND -> TextClient.store("append", key, 0, "x");
+            case REPLACE -> TextClient.store("replace", key, 0, rounds);
+            case INCR -> "incr " + key + " 1";
+            case TRANSACTION -> transaction(key, rounds);
         };
     }
 
@@ -147,7 +163,7 @@ final class OrderedWrites extends PausingClients<SimCluster> {
     }
 
     private int requireAtLeast(int least, Row of, int place, String value) {
-        int changes = place == 1 ? value.length() - 1 : Integer.parseInt(value);
+        int changes = of.changes.get(place) == Change.APPEND ? value.length() - 1 : Integer.parseInt(value);
         if (changes < least) {
             throw cluster.failure(of.key(place) + " was changed " + changes + " times, but " + of.key(place + 1)
                     + ", which is changed after it on the same connection, was changed " + least

@@ -74,13 +74,12 @@ public final class StuckPipelines extends PausingClients<SimCluster> {
         holder.close();
     }
 
-    /** The commands have the mode "replace", because plain sets may take effect in any order. */
     @Override
     void begin(int client) {
         for (int left = random.nextInt(PIPELINE_MAX); left >= 0; left--) {
             String key = keys.get(random.nextInt(keys.size()));
             boolean isLast = left == 0;
-            clients[client].send("ms " + key + " 1 MR c\r\n1", answer -> {
+            clients[client].send("ms " + key + pick(random, " 1 MR", " 1") + " c\r\n1", answer -> {
                 requireOrder(client, key, answer);
                 if (isLast) {
                     rest(client);
