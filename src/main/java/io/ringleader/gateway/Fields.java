@@ -12,7 +12,7 @@ public final class Fields {
 
     public static void writeBytes(ByteWriter out, byte[] bytes) {
         out.putInt(bytes.length);
-        out.putBytes(bytes, 0, bytes.length);
+        out.putValue(bytes, 0, bytes.length);
     }
 
     public static List<Integer> readNodes(ByteBuffer in) {
@@ -29,6 +29,13 @@ public final class Fields {
             throw new BufferUnderflowException();
         }
         return length;
+    }
+
+    /** Like {@link #readBytes}, but returns a view of the input instead of a copy. */
+    static ByteBuffer viewBytes(ByteBuffer in) {
+        int length = readLength(in);
+        in.position(in.position() + length);
+        return in.slice(in.position() - length, length);
     }
 
     public static byte[] readBytes(ByteBuffer in) {

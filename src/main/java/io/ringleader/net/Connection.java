@@ -3,7 +3,7 @@ package io.ringleader.net;
 /**
  * One open connection, as its {@link ConnectionHandler} sees it. All methods must be called on the loop of the
  * {@link Network}. The loop sends written bytes only after it has run the tasks in its queue, so that many small
- * replies leave in one system call.
+ * replies leave in one system call. Long output may leave earlier.
  */
 public interface Connection {
     /**

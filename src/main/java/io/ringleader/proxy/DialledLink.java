@@ -14,10 +14,10 @@ import io.ringleader.gateway.link.NodeDescription;
 import io.ringleader.loop.LoopFailure;
 import io.ringleader.net.Connection;
 import io.ringleader.net.ConnectionHandler;
-import io.ringleader.store.command.ByteWriter;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The proxy's end of one link, from the attempt to connect until the connection closes. */
 final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
@@ -31,6 +31,7 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
     private static final int GREETING_TICKS = 70;
 
     interface Listener {
+        /** The message is valid only during the call. */
         void onMessage(DialledLink link, LinkMessage message);
 
         /** Called when {@link #isReached} has changed. */
@@ -46,7 +47,7 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
 
     private final Listener listener;
     private final Greeting greeting;
-    private final ByteWriter scratch;
+    private final Function<Connection, LinkFrames> newFrames;
     private final long frameMaxBytes;
 
     private Connection connection;
@@ -76,12 +77,12 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
             Listener listener,
             Optional<String> cluster,
             Optional<Logins.Login> login,
-            ByteWriter scratch,
+            Function<Connection, LinkFrames> newFrames,
             long frameMaxBytes) {
         this.address = address;
         this.listener = listener;
         greeting = new Greeting(cluster, login, new GreetingEvents());
-        this.scratch = scratch;
+        this.newFrames = newFrames;
         this.frameMaxBytes = frameMaxBytes;
     }
 
@@ -167,7 +168,7 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
 
         @Override
         public void onAccepted() {
-            frames = new LinkFrames(connection, scratch);
+            frames = newFrames.apply(connection);
         }
 
         @Override

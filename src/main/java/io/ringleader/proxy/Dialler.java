@@ -2,6 +2,8 @@ package io.ringleader.proxy;
 
 import io.ringleader.config.HostPort;
 import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.link.FrameBuffers;
+import io.ringleader.gateway.link.LinkFrames;
 import io.ringleader.gateway.link.NodeDescription;
 import io.ringleader.loop.Clock;
 import io.ringleader.net.LogLimiter;
@@ -76,7 +78,8 @@ final class Dialler {
     private final ProxyEnvironment env;
     private final DialledLink.Listener listener;
     private final Logins logins;
-    private final ByteWriter scratch = ByteWriter.keeping(1 << 20);
+    private final ByteWriter scratch = ByteWriter.gathering();
+    private final FrameBuffers frameBuffers;
     private final LogLimiter logLimiter = new LogLimiter(LOG_NANOS);
     private final Map<HostPort, Target> targets = new LinkedHashMap<>();
     private final List<Target> seeds;
@@ -91,6 +94,7 @@ final class Dialler {
         this.options = options;
         this.env = env;
         this.listener = listener;
+        frameBuffers = new FrameBuffers(options.keptFrameBytes());
         logins = new Logins(options.passwords());
         seeds = options.servers().stream().map(this::target).toList();
     }
@@ -225,7 +229,7 @@ final class Dialler {
                 listener,
                 options.cluster(),
                 logins.next(target.refusedLogin),
-                scratch,
+                connection -> new LinkFrames(connection, scratch, frameBuffers),
                 options.largestLimits().frameMaxBytes());
         if (seeds.contains(target)) {
             env.nodeNetwork().connectInTurn(target.address.toDial(), target.turn++, target.link);

@@ -94,6 +94,11 @@ public record ProxyOptions(
         return limits(Math.min(ITEM_MAX_BYTES, heapBytes / VALUES_PER_HEAP));
     }
 
+    /** Returns how many bytes of free buffers the links keep for long frames. */
+    long keptFrameBytes() {
+        return 2 * largestLimits().budgets().pooledBytes();
+    }
+
     Limits limits(long itemMaxBytes) {
         long buffersBytes = Math.min(CLIENT_BUFFERS_MAX_BYTES, heapBytes / 4);
         long transactionBytes = Budgets.TRANSACTION_VALUES * 3 / 2 * itemMaxBytes;

@@ -33,6 +33,7 @@ public final class LinkFrames {
 
     private final Connection connection;
     private final ByteWriter scratch;
+    private final FrameBuffers buffers;
     private final CRC32C crc = new CRC32C();
 
     /** The message of which only a part has arrived; otherwise null. A client's input buffer has no room for a batch. */
@@ -45,21 +46,22 @@ public final class LinkFrames {
     private int silentTicks;
     private long writtenBytes;
 
-    /** @param scratch shared by all links of a loop */
-    public LinkFrames(Connection connection, ByteWriter scratch) {
+    /** All links of a loop share the writer and the buffers. */
+    public LinkFrames(Connection connection, ByteWriter scratch, FrameBuffers buffers) {
         this.connection = connection;
         this.scratch = scratch;
+        this.buffers = buffers;
     }
 
     public void send(LinkMessage message) {
         scratch.putLong(0);
         LinkCodec.write(scratch, message);
-        int length = scratch.length() - HEADER_BYTES;
-        ByteWriter.setInt(scratch.array(), 0, length);
-        ByteWriter.setInt(
-                scratch.array(), Integer.BYTES, crcOf(ByteBuffer.wrap(scratch.array(), HEADER_BYTES, length)));
-        connection.write(scratch.array(), 0, scratch.length());
-        writtenBytes += scratch.length();
+        crc.reset();
+        scratch.writeTo(crc::update, HEADER_BYTES);
+        ByteWriter.setInt(scratch.array(), 0, scratch.totalLength() - HEADER_BYTES);
+        ByteWriter.setInt(scratch.array(), Integer.BYTES, (int) crc.getValue());
+        scratch.writeTo(connection::write, 0);
+        writtenBytes += scratch.totalLength();
         scratch.clear();
     }
 
@@ -80,7 +82,7 @@ public final class LinkFrames {
             }
             announcedCrc = (int) in.getLong();
             if (length > in.remaining()) {
-                arriving = ByteBuffer.allocate(length);
+                arriving = buffers.take(length);
                 arrivingTicks = 0;
             } else if (length > 0) {
                 deliver(take(in, length), receiver);
@@ -94,6 +96,7 @@ public final class LinkFrames {
         if (!message.hasRemaining()) {
             arriving = null;
             deliver(message.flip(), receiver);
+            buffers.giveBack(message);
         }
     }
 

@@ -8,6 +8,7 @@ import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.ResultReader;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Gives results to the handlers of the commands, and measures how long the commands took. */
@@ -39,7 +40,7 @@ public final class ResultDispatcher {
         List<SteppingAside.Command> refused = new ArrayList<>();
         int[] offsets = null; // computed at the first refusal, because most batches have none
         boolean hasOldLock = false;
-        results.reset(result.results(), 0, result.results().length);
+        result.place(results);
         int index = 0;
         for (; index < count; index++) {
             int resultAt = results.position();
@@ -60,6 +61,7 @@ public final class ResultDispatcher {
                 answer(batch, result, index, resultAt, nowNanos);
             }
         }
+        results.release();
         return new Dispatched(index, refused, hasOldLock && batch.queue.write);
     }
 
@@ -77,16 +79,28 @@ public final class ResultDispatcher {
         } else if (results.code() == Result.LOCKED) {
             handler.onFailure(write, slot, Failure.withoutEffect(write, "a transaction that cannot end holds the key"));
         } else if (write) {
-            handler.onResult(true, slot, result.results(), resultAt, results.position());
+            answerWrite(handler, slot, result, resultAt, results.position());
         } else {
-            handler.onRead(
-                    slot,
-                    result.changedAt(index),
-                    result.changedBy(index),
-                    result.timeMillis(),
-                    result.results(),
-                    resultAt,
-                    results.position());
+            answerRead(handler, slot, result, index, resultAt);
+        }
+    }
+
+    private void answerWrite(ResultHandler handler, long slot, BatchResult result, int from, int to) {
+        if (result.isBorrowed()) {
+            handler.onResult(true, slot, Arrays.copyOfRange(results.buffer(), from, to), 0, to - from);
+        } else {
+            handler.onResult(true, slot, results.buffer(), from, to);
+        }
+    }
+
+    private void answerRead(ResultHandler handler, long slot, BatchResult result, int index, int from) {
+        long changedAt = result.changedAt(index);
+        long changedBy = result.changedBy(index);
+        byte[] array = results.buffer();
+        if (result.isBorrowed()) {
+            handler.onBorrowedRead(slot, changedAt, changedBy, result.timeMillis(), array, from, results.position());
+        } else {
+            handler.onRead(slot, changedAt, changedBy, result.timeMillis(), array, from, results.position());
         }
     }
 

@@ -89,7 +89,7 @@ final class Answers implements Budget.Waiter {
     }
 
     /** Whether the reply to this command is written as soon as its result arrives. */
-    private boolean isWrittenAtOnce(Command command) {
+    boolean isWrittenAtOnce(Command command) {
         return command == queue.first() && (command.get == null || !command.get.isSentWhole());
     }
 

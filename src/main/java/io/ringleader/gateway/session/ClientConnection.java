@@ -123,8 +123,8 @@ final class ClientConnection {
         expect(
                 !isAudited() || unreadBytes() < services.outputMaxBytes(),
                 "a client with a full output gets no more replies");
-        writtenBytes += replies.length();
-        socket.write(replies.array(), 0, replies.length());
+        writtenBytes += replies.totalLength();
+        replies.writeTo(socket::write, 0);
     }
 
     long writtenBytes() {

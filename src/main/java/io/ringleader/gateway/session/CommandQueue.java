@@ -180,6 +180,13 @@ final class CommandQueue {
         command.setResult(results, from, to, false);
     }
 
+    /** Copies the result of the command if it is still in this array, which its owner is about to reuse. */
+    void stopBorrowing(Command command, byte[] borrowed) {
+        if (command.result == borrowed) {
+            keepResult(command, Arrays.copyOfRange(borrowed, command.from, command.to), 0, command.resultLength());
+        }
+    }
+
     /** Sets what the command counts in the budget for answers. The caller has claimed these bytes. */
     void setAnswerBytes(Command command, long bytes) {
         answerBytes += bytes - command.answerBytes;
@@ -209,7 +216,7 @@ final class CommandQueue {
         if (skipsToEnd) {
             skipsToEnd = !first.endsKeys;
         } else if (first.isLine) {
-            out.putBytes(first.result, first.from, first.resultLength());
+            out.putValue(first.result, first.from, first.resultLength());
             skipsToEnd = first.reply != null && first.reply.isPart();
         } else {
             reader.reset(first.result, first.from, first.resultLength()).next();

@@ -233,6 +233,19 @@ final class Steps implements ResultHandler {
         wakeSession.run();
     }
 
+    /** Copies no result whose reply is written at once. */
+    @Override
+    public void onBorrowedRead(
+            long number, long changedAt, long changedBy, long timeMillis, byte[] results, int from, int to) {
+        if (queue.has(number) && answers.isWrittenAtOnce(queue.get(number))) {
+            Command read = queue.get(number);
+            onRead(number, changedAt, changedBy, timeMillis, results, from, to);
+            queue.stopBorrowing(read, results); // the client may be slow
+        } else {
+            ResultHandler.super.onBorrowedRead(number, changedAt, changedBy, timeMillis, results, from, to);
+        }
+    }
+
     @Override
     public void onFailure(boolean write, long number, Failure failure) {
         refusals.onRouterFailure(arrived(number), number, write, failure);
@@ -254,8 +267,9 @@ final class Steps implements ResultHandler {
             out.clear();
             do {
                 writeFirst(out);
-            } while (out.length() < Answers.FIRST_BUFFER_BYTES && prepareFirstReply());
+            } while (out.totalLength() < Answers.FIRST_BUFFER_BYTES && prepareFirstReply());
             client.write(out);
+            out.clear(); // otherwise the writer would keep the last long value
             deadline.onRepliesWritten();
         }
     }

@@ -38,6 +38,12 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
      */
     private static final long LINGER_NANOS = 1_000_000_000L;
 
+    /**
+     * This much output goes to the kernel before the end of the burst. So a long reply uses the same few buffers again and
+     * again, instead of more buffers than the pool keeps.
+     */
+    private static final int SEND_AT_BYTES = 256 << 10;
+
     private static final String ALL_SENT = "this node closed the connection";
 
     private enum State {
@@ -421,9 +427,21 @@ final class TcpConnection implements Connection, SelectorLoop.Pollable, Budget.W
             close("it did not read its output: more than " + outputMaxBytes + " bytes were pending");
             return;
         }
-        output.append(source, offset, length);
+        for (int done = 0, count; done < length && state == State.OPEN; done += count) {
+            count = Math.min(length - done, SEND_AT_BYTES);
+            append(source, offset + done, count);
+        }
         queueFlush();
         network.limitBuffers();
+    }
+
+    /** Sends nothing early if the kernel is full, or if a socket loop writes, because no buffer would become free at once. */
+    private void append(byte[] source, int offset, int length) {
+        boolean wasShort = output.pendingBytes() < SEND_AT_BYTES;
+        output.append(source, offset, length);
+        if (wasShort && output.pendingBytes() >= SEND_AT_BYTES && !waitingForKernel && handed == null) {
+            send();
+        }
     }
 
     @Override

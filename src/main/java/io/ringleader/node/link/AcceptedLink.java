@@ -74,7 +74,7 @@ final class AcceptedLink
     @Override
     public void onOpen(Connection opened) {
         connection = opened;
-        frames = new LinkFrames(opened, owner.scratch);
+        frames = new LinkFrames(opened, owner.scratch, owner.frameBuffers);
         lastInputNanos = services.clock().monotonicNanos();
         services.sessions().add(this);
         services.admission().enter(this, false, lastInputNanos);

@@ -20,31 +20,55 @@ public final class ByteWriter {
      */
     static final int KEPT_BYTES = 256 << 10;
 
+    /** A {@linkplain #gathering gathering} writer copies only shorter values. */
+    public static final int LONG_VALUE_BYTES = 16 << 10;
+
     private static final int INITIAL_BYTES = 256;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+    /** Receives the content of a writer in pieces. A piece is valid only during the call. */
+    public interface Sink {
+        void write(byte[] source, int offset, int count);
+    }
+
+    /** A value that stays in its own array. It belongs before the byte {@code at} of the writer's array. */
+    private record LongValue(int at, byte[] source, int offset, int count) {}
+
     private final int keptBytes;
+    private final boolean isGathering;
     private byte[] array;
     private int length;
+
+    /** Null unless this writer refers to a value. */
+    private LongValue longValue;
 
     public ByteWriter() {
         this(INITIAL_BYTES);
     }
 
     public ByteWriter(int initialCapacityBytes) {
-        this(initialCapacityBytes, KEPT_BYTES);
+        this(initialCapacityBytes, KEPT_BYTES, false);
     }
 
-    private ByteWriter(int initialCapacityBytes, int keptBytes) {
+    private ByteWriter(int initialCapacityBytes, int keptBytes, boolean isGathering) {
         array = new byte[initialCapacityBytes];
         this.keptBytes = keptBytes;
+        this.isGathering = isGathering;
     }
 
     /** Returns a writer whose {@link #clear} keeps an array of up to this many bytes. */
     public static ByteWriter keeping(int keptBytes) {
-        return new ByteWriter(INITIAL_BYTES, Math.max(INITIAL_BYTES, keptBytes));
+        return new ByteWriter(INITIAL_BYTES, Math.max(INITIAL_BYTES, keptBytes), false);
+    }
+
+    /**
+     * Returns a writer for a gathering write: {@link #putValue} does not copy the first long value. Only {@link #writeTo} and
+     * {@link #totalLength} include this value.
+     */
+    public static ByteWriter gathering() {
+        return new ByteWriter(INITIAL_BYTES, 4 * LONG_VALUE_BYTES, true);
     }
 
     public static int getInt(byte[] array, int at) {
@@ -87,6 +111,15 @@ public final class ByteWriter {
         length += count;
     }
 
+    /** Appends bytes that may be long. They must not change until the writer is cleared, see {@link #gathering}. */
+    public void putValue(byte[] source, int offset, int count) {
+        if (count >= LONG_VALUE_BYTES && isGathering && longValue == null) {
+            longValue = new LongValue(length, source, offset, count);
+        } else {
+            putBytes(source, offset, count);
+        }
+    }
+
     public void putBytes(LargeValue value) {
         reserve(value.length());
         value.copyTo(array, length);
@@ -105,9 +138,25 @@ public final class ByteWriter {
         return length;
     }
 
+    public int totalLength() {
+        return longValue == null ? length : length + longValue.count;
+    }
+
+    /** Passes the content to the sink, without the first bytes of the array. */
+    public void writeTo(Sink sink, int skippedBytes) {
+        int from = skippedBytes;
+        if (longValue != null) {
+            sink.write(array, from, longValue.at - from);
+            sink.write(longValue.source, longValue.offset, longValue.count);
+            from = longValue.at;
+        }
+        sink.write(array, from, length - from);
+    }
+
     /** Forgets the content. Keeps the array, unless it is larger than this writer may keep. */
     public void clear() {
         length = 0;
+        longValue = null;
         if (array.length > keptBytes) {
             array = new byte[INITIAL_BYTES];
         }

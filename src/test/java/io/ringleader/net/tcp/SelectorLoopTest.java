@@ -69,6 +69,25 @@ class SelectorLoopTest extends SelectorLoopHarness {
     }
 
     @Test
+    void aLongReplyBeginsToLeaveBeforeTheEndOfTheBurst() throws Exception {
+        byte[] reply = random(new Random(1), 3 * MIB + 7);
+        CompletableFuture<Long> pendingBytes = new CompletableFuture<>();
+        serve(
+                LIMITS,
+                () -> onInput(connection -> {
+                    connection.write(reply, 0, reply.length);
+                    pendingBytes.complete(connection.pendingOutputBytes());
+                }));
+        Socket socket = client();
+        socket.getOutputStream().write(1);
+
+        assertThat(socket.getInputStream().readNBytes(reply.length)).isEqualTo(reply);
+        if (socketLoops() == 0) { // a socket loop gets its output only after the burst
+            assertThat(pendingBytes.get(20, SECONDS)).isLessThan(reply.length);
+        }
+    }
+
+    @Test
     void idleConnectionsHoldNoBuffers() throws Exception {
         SelectorLoop loop = serve(LIMITS, RequestEcho::new);
         List<Socket> clients = new ArrayList<>();

@@ -215,8 +215,8 @@ class LinkTest {
         cluster.set(1, name, "v".repeat(VALUE_BYTES));
         BatchResult result = link.ask(link.writes(0, 0, Collections.nCopies(1_000, gat)));
         assertThat(result.answered()).isPositive();
-        assertThat(result.results())
-                .hasSizeLessThanOrEqualTo(link.described.sizes().resultMaxBytes());
+        assertThat(result.resultBytes())
+                .isLessThanOrEqualTo(link.described.sizes().resultMaxBytes());
     }
 
     private void leaveTooManyResults() {
@@ -317,7 +317,7 @@ class LinkTest {
         link.ask(batch);
         leaveTooManyResults();
         for (int copy = 0; copy < 2; copy++) {
-            assertThat(link.ask(batch).results()).hasSizeGreaterThan(VALUE_BYTES);
+            assertThat(link.ask(batch).resultBytes()).isGreaterThan(VALUE_BYTES);
         }
     }
 

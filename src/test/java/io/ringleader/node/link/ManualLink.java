@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.config.ProxyTicket;
 import io.ringleader.gateway.BatchRequest;
 import io.ringleader.gateway.BatchResult;
+import io.ringleader.gateway.link.FrameBuffers;
 import io.ringleader.gateway.link.LinkCodec;
 import io.ringleader.gateway.link.LinkFrames;
 import io.ringleader.gateway.link.LinkMessage;
@@ -147,7 +148,7 @@ final class ManualLink implements ConnectionHandler, LinkFrames.Receiver {
     public int onBytes(ByteBuffer in) {
         if (frames == null && in.remaining() >= Replies.OK.length) {
             assertThat(in.getInt()).isEqualTo(ByteWriter.getInt(Replies.OK, 0));
-            frames = new LinkFrames(connection, new ByteWriter());
+            frames = new LinkFrames(connection, ByteWriter.gathering(), new FrameBuffers(0));
         }
         return frames == null ? 0 : frames.read(in, this);
     }
@@ -159,7 +160,8 @@ final class ManualLink implements ConnectionHandler, LinkFrames.Receiver {
 
     @Override
     public void onMessage(ByteBuffer message) {
-        received.add(LinkCodec.readOfNode(node, message));
+        ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message); // an answer may borrow its results
+        received.add(LinkCodec.readOfNode(node, copy.flip()));
     }
 
     @Override

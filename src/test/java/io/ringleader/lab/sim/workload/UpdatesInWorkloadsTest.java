@@ -36,7 +36,7 @@ class UpdatesInWorkloadsTest {
     void theOnlyWriterOfSomeKeysCanPredictEachAnswerAndCasId() {
         run(
                 new WholeTransactions(cluster, random, coverage, false),
-                15_000,
+                40_000,
                 Sight.UPDATE_MISTAKEN,
                 Sight.TOUCH_KEPT_CAS_ID,
                 Sight.WHOLE_QUIET_GETS);
