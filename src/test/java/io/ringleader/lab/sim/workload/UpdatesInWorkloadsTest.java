@@ -38,8 +38,15 @@ class UpdatesInWorkloadsTest {
                 new WholeTransactions(cluster, random, coverage, false),
                 40_000,
                 Sight.UPDATE_MISTAKEN,
-                Sight.TOUCH_KEPT_CAS_ID,
-                Sight.WHOLE_QUIET_GETS);
+                Sight.TOUCH_KEPT_CAS_ID);
+    }
+
+    /** The clients hardly pause, so a transaction takes effect between the keys of a request about once a second. */
+    @Test
+    void quietGetsOfBusyClientsShowWholeTransactions() {
+        WholeTransactions clients = new WholeTransactions(cluster.withLatency(), random, coverage, false);
+        clients.pauseMaxMillis = 2;
+        run(clients, 10_000, Sight.WHOLE_QUIET_GETS);
     }
 
     @Test
