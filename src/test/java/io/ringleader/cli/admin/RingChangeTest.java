@@ -141,6 +141,15 @@ class RingChangeTest {
         assertThat(problems(BEFORE, one)).as("it is in force").isEmpty();
     }
 
+    @Test
+    void anElectionDoesNotPreventTheChangeOfTheFirstRing() {
+        NodeReport[] all = {node(1, 0), node(2, 0), node(3, 0)};
+        for (NodeReport each : all) {
+            each.raft().putAll(Map.of("2:leader", "0", "2:role", "candidate", "2:standing", "voter"));
+        }
+        assertThat(problems(ring(2, 4, 2), all)).isEmpty();
+    }
+
     /** Suppose another operator has already put a different ring into force, also with version 1. */
     @Test
     void aRingThatDoesNotFollowTheOneInForceIsNotJustRenumbered() {
