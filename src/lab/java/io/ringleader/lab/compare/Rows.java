@@ -66,6 +66,7 @@ final class Rows {
                     Production.ROWS,
                     ColdStart.ROWS,
                     ThroughProxies.ROWS,
+                    Pipelines.ROWS,
                     List.of(SimulatedScale.ROW))
             .flatMap(List::stream)
             .toList();

@@ -23,13 +23,25 @@ final class Table {
 
     private Table() {}
 
-    /** Returns the figures of the systems, and how many times better the first system is than each other system. */
-    static String ofFirstBesideOthers(
+    /** Returns the figures of the systems. */
+    static String ofSystems(
             List<Row> rows, Function<Row, String> title, Figures figures, List<? extends Candidate> systems) {
+        return render(rows, columnsOf(title, figures, systems));
+    }
+
+    private static List<Column> columnsOf(
+            Function<Row, String> title, Figures figures, List<? extends Candidate> systems) {
         List<Column> columns = new ArrayList<>(List.of(new Column("", false, title)));
         for (Candidate system : systems) {
             columns.add(new Column(system.name, true, row -> figures.cell(row, system.name)));
         }
+        return columns;
+    }
+
+    /** Returns the figures of the systems, and how many times better the first system is than each other system. */
+    static String ofFirstBesideOthers(
+            List<Row> rows, Function<Row, String> title, Figures figures, List<? extends Candidate> systems) {
+        List<Column> columns = columnsOf(title, figures, systems);
         for (Candidate other : systems.subList(1, systems.size())) {
             columns.add(new Column(
                     "times better than " + other.name,

@@ -174,11 +174,10 @@ final class ThroughProxies {
 
     /** Returns the table of the manual, and the lines below it. */
     String summary(String command) throws IOException {
-        List<Table.Column> columns = new ArrayList<>(List.of(new Table.Column("", false, ThroughProxies::title)));
-        systems.forEach(
-                system -> columns.add(new Table.Column(system.name, true, row -> figures.cell(row, system.name))));
         List<Candidate> programs = new ArrayList<>(systems);
         programs.add(new Memcached(0)); // only for its version
-        return Table.render(figures.rows(), columns) + Summary.origin(programs, command) + turns.remarks();
+        return Table.ofSystems(figures.rows(), ThroughProxies::title, figures, systems)
+                + Summary.origin(programs, command)
+                + turns.remarks();
     }
 }
