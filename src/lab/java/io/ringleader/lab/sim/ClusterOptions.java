@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim;
 
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.CommandOrder;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Limits;
@@ -121,6 +122,9 @@ public final class ClusterOptions implements Cloneable {
     /** Whether each {@link TextClient} first logs in as one of the users of {@link #passwords}. */
     public boolean logsIn;
 
+    /** The option {@code --order} of all nodes and proxies. */
+    public CommandOrder order = CommandOrder.CONNECTION;
+
     public ReadPolicy reads = ReadPolicy.INDEX;
     /** Whether operators may change {@link #reads} during the run. They never lower the margin for clocks. */
     public boolean changesReads;
@@ -232,15 +236,15 @@ public final class ClusterOptions implements Cloneable {
      */
     static ClusterConfig on(RingRecord.Member machine, ClusterConfig file) {
         return file.node(machine.id())
-                .map(node -> file.withNode(nodeConfig(machine, node.leads())))
+                .map(node -> file.withNode(nodeConfig(machine, node.leads(), node.order())))
                 .orElse(file);
     }
 
-    private static NodeConfig nodeConfig(RingRecord.Member node, boolean leads) {
+    private static NodeConfig nodeConfig(RingRecord.Member node, boolean leads, CommandOrder order) {
         Listening listening = new Listening(node.client(), node.peer(), Optional.empty());
         Path data = Path.of("/node" + node.id());
         return new NodeConfig(
-                node.id(), node.client(), node.peer(), data, listening, Optional.empty(), node.zone(), leads);
+                node.id(), node.client(), node.peer(), data, listening, Optional.empty(), node.zone(), leads, order);
     }
 
     private List<RingRecord.Member> members() {
@@ -251,7 +255,7 @@ public final class ClusterOptions implements Cloneable {
 
     ClusterConfig config() {
         List<NodeConfig> all = members().stream()
-                .map(node -> nodeConfig(node, !reluctant.contains(node.id())))
+                .map(node -> nodeConfig(node, !reluctant.contains(node.id()), order))
                 .toList();
         Settings file = settings.with(Schema.NAME, "orchard")
                 .with(Schema.PARTITIONS, (long) partitions)

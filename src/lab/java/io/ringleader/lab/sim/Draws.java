@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim;
 
 import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.CommandOrder;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.ReadPolicy;
@@ -135,6 +136,7 @@ public final class Draws {
                                 + " %, "
                         : "")
                 + (options.lookUpMillis > 0 ? "look-ups take " + options.lookUpMillis + " ms, " : "")
+                + (options.order == CommandOrder.KEY ? "--order key, " : "")
                 + (options.logsIn ? "clients log in, " : "") + options.settings;
     }
 }

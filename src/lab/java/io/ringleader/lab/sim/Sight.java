@@ -24,6 +24,8 @@ public enum Sight {
     UNSYNCED_LOST("a record lost that was written and not yet known to be durable"),
 
     LOCK_TURN("pipelines: the holder of a lock found what the one before had written"),
+    MIXED_PIPELINE("pipelines: reads and writes kept the order of each key"),
+    FLUSH_IN_PIPELINE("pipelines: no command passed a flush"),
     ROW_READ("pipelines: a row of changes was read from its end"),
     TRANSACTION_DONE("transactions: one over several keys was done"),
     BESIDE_TRANSACTION("transactions: something on one of their keys was done beside them"),

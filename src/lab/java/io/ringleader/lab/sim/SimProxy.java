@@ -79,7 +79,8 @@ public final class SimProxy {
         });
         Loop loop = process.loop("proxy", THREAD_DELAY_NANOS);
         ProxyOptions options = choices.apply(
-                new ProxyOptions(servers, address, passwords, HEAP_BYTES, cluster.options().maxConnections));
+                new ProxyOptions(servers, address, passwords, HEAP_BYTES, cluster.options().maxConnections)
+                        .withOrder(cluster.options().order));
         limits = options.largestLimits();
         Network network = process.network(loop, 2 * limits.frameMaxBytes());
         proxy = new Proxy(

@@ -22,6 +22,7 @@ import io.ringleader.lab.sim.fault.TimeFaults;
 import io.ringleader.lab.sim.workload.Clients;
 import io.ringleader.lab.sim.workload.Crowd;
 import io.ringleader.lab.sim.workload.Ears;
+import io.ringleader.lab.sim.workload.FlushInPipeline;
 import io.ringleader.lab.sim.workload.ImpatientClients;
 import io.ringleader.lab.sim.workload.LongStop;
 import io.ringleader.lab.sim.workload.MixedWorkload;
@@ -540,6 +541,10 @@ public final class Simulation {
             zones.stop();
             if (new SlowRefill(cluster, random).run()) {
                 coverage.saw(Sight.SLOW_REFILL);
+            }
+        } else if (plan.workloads.contains(Workload.ORDERED_WRITES) && plan.cluster.cachePrefixes.isEmpty()) {
+            if (new FlushInPipeline(cluster, random).run()) {
+                coverage.saw(Sight.FLUSH_IN_PIPELINE);
             }
         }
     }

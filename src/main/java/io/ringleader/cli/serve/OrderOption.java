@@ -2,7 +2,6 @@ package io.ringleader.cli.serve;
 
 import io.ringleader.config.CommandOrder;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -29,9 +28,7 @@ public final class OrderOption {
     static final class Converter implements ITypeConverter<CommandOrder> {
         @Override
         public CommandOrder convert(String word) {
-            return Stream.of(CommandOrder.values())
-                    .filter(each -> each.word().equals(word))
-                    .findFirst()
+            return CommandOrder.of(word)
                     .orElseThrow(() -> new TypeConversionException("\"" + word + "\" must be connection or key."));
         }
     }

@@ -1,6 +1,7 @@
 package io.ringleader.lab.faults.jepsen;
 
 import io.ringleader.cli.common.Version;
+import io.ringleader.config.CommandOrder;
 import io.ringleader.config.ReadPolicy.Mode;
 import io.ringleader.lab.common.ManualPage;
 import io.ringleader.lab.faults.jepsen.Finding.Validity;
@@ -55,6 +56,7 @@ public final class Jepsen {
             Pattern nemeses,
             List<Mode> reads,
             List<Integer> proxies,
+            List<CommandOrder> orders,
             String mutant,
             long seed,
             boolean writes) {
@@ -66,6 +68,7 @@ public final class Jepsen {
             String nemeses = ".*";
             List<Mode> reads = List.of(Mode.INDEX, Mode.LOCAL, Mode.INDEX, Mode.LOCAL, Mode.LEASE);
             List<Integer> proxies = List.of(0, 0, 0, 3);
+            List<CommandOrder> orders = List.of(CommandOrder.CONNECTION, CommandOrder.CONNECTION, CommandOrder.KEY);
             String mutant = "";
             long seed = System.currentTimeMillis();
             for (int i = 0; i < args.length; i += 2) {
@@ -76,6 +79,7 @@ public final class Jepsen {
                     case "--nemesis" -> nemeses = value.isEmpty() ? ".*" : value;
                     case "--reads" -> reads = List.of(modeOf(value));
                     case "--proxies" -> proxies = List.of(proxiesOf(value));
+                    case "--order" -> orders = List.of(orderOf(value));
                     case "--mutant" -> mutant = value;
                     case "--seed" -> seed = Long.parseLong(value);
                     default -> throw new IllegalArgumentException("There is no option " + args[i] + ".");
@@ -87,6 +91,7 @@ public final class Jepsen {
                     Pattern.compile(nemeses),
                     reads,
                     proxies,
+                    orders,
                     mutant,
                     seed,
                     args.length < given.length);
@@ -100,6 +105,12 @@ public final class Jepsen {
             }
         }
         throw new IllegalArgumentException("--reads is \"" + word + "\", but must be index, local or lease.");
+    }
+
+    private static CommandOrder orderOf(String word) {
+        return CommandOrder.of(word)
+                .orElseThrow(() ->
+                        new IllegalArgumentException("--order is \"" + word + "\", but must be connection or key."));
     }
 
     private static int proxiesOf(String word) {
@@ -161,10 +172,11 @@ public final class Jepsen {
                     settings.seed() + number,
                     reads,
                     inTurn(settings.proxies(), number),
+                    inTurn(settings.orders(), number),
                     changedClasses(reads),
                     settings.mutant());
             String name = each.workload() + "-" + each.nemesis().name() + "-" + reads.word()
-                    + (plan.proxies() > 0 ? "-proxies" : "");
+                    + (plan.proxies() > 0 ? "-proxies" : "") + (plan.order() == CommandOrder.KEY ? "-key-order" : "");
             Path directory = DIRECTORY.resolve(LocalDateTime.now().format(TIME) + "-" + name);
             String title = "[" + number + "/" + combinations.size() + " " + name + "]";
             try {
@@ -208,7 +220,7 @@ public final class Jepsen {
                 In %d runs, the clients used proxies.
                 The commit was %s, and the machine had %s:
 
-                    %s ARGS='--seed %d%s%s --write'
+                    %s ARGS='--seed %d%s%s%s --write'
                 """,
                 verdicts.counts(),
                 results.stream().mapToLong(each -> each.counts().asked()).sum(),
@@ -228,6 +240,9 @@ public final class Jepsen {
                         : "",
                 settings.proxies().size() == 1
                         ? " --proxies " + settings.proxies().get(0)
+                        : "",
+                settings.orders().size() == 1
+                        ? " --order " + settings.orders().get(0).word()
                         : "");
     }
 

@@ -1,5 +1,6 @@
 package io.ringleader.lab.faults.jepsen;
 
+import io.ringleader.config.CommandOrder;
 import io.ringleader.config.ReadPolicy;
 import io.ringleader.lab.common.Await.NotReadyError;
 import io.ringleader.lab.faults.jepsen.Finding.Validity;
@@ -52,6 +53,7 @@ final class JepsenRun {
             long seed,
             ReadPolicy.Mode reads,
             int proxies,
+            CommandOrder order,
             Optional<Path> changedClasses,
             String mutant) {}
 
@@ -120,6 +122,7 @@ final class JepsenRun {
 
     private void startAndWork(NamespaceCluster cluster) throws IOException, InterruptedException {
         try {
+            cluster.useOrder(plan.order());
             cluster.startAll();
             cluster.awaitReady();
             placement = cluster.placement();

@@ -116,6 +116,7 @@ final class RunFiles {
         all.put(keyword("seed"), plan.seed());
         all.put(keyword("reads"), plan.reads().word());
         all.put(keyword("proxies"), (long) plan.proxies());
+        all.put(keyword("order"), plan.order().word());
         if (!plan.mutant().isEmpty()) {
             all.put(keyword("mutant"), plan.mutant());
         }

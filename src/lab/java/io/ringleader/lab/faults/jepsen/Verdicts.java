@@ -47,7 +47,7 @@ record Verdicts(List<Result> results) {
         Plan plan = result.plan();
         return String.format(
                 Locale.ROOT,
-                "| `%s`, `%s` | %s | %s | `--seed %d --reads %s --proxies %d` |\n",
+                "| `%s`, `%s` | %s | %s | `--seed %d --reads %s --proxies %d --order %s` |\n",
                 plan.workload(),
                 plan.nemesis().name(),
                 result.validity().words,
@@ -57,7 +57,8 @@ record Verdicts(List<Result> results) {
                         .collect(Collectors.joining(", ")),
                 plan.seed() - 1, // the first run of a command adds 1 to the seed
                 plan.reads().word(),
-                plan.proxies());
+                plan.proxies(),
+                plan.order().word());
     }
 
     private static String describe(Finding finding) {

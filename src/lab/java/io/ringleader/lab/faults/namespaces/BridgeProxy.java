@@ -43,6 +43,7 @@ public final class BridgeProxy {
         List<InetSocketAddress> servers =
                 nodes.stream().map(NamespaceNode::clientAddress).toList();
         List<String> command = new ArrayList<>(ClusterSetup.proxy(nodes.get(0).program(), servers, address));
+        command.add(nodes.get(0).orderOption());
         if (number % ZONELESS_PERIOD != 0) {
             command.addAll(List.of("--zone", nodes.get(number % nodes.size()).zone()));
         }

@@ -1,5 +1,6 @@
 package io.ringleader.lab.faults.namespaces;
 
+import io.ringleader.config.CommandOrder;
 import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.Relays;
@@ -154,6 +155,11 @@ public final class NamespaceCluster implements AutoCloseable {
     /** Returns a proxy that is not started. The caller must kill it before the cluster is closed. */
     public BridgeProxy newProxy(int number, Path log) {
         return new BridgeProxy(number, network.bridgeHost(), nodes(), log);
+    }
+
+    /** Sets the option {@code --order} for the nodes and proxies that start from now on. */
+    public void useOrder(CommandOrder order) {
+        nodes.values().forEach(node -> node.useOrder(order));
     }
 
     /** All node ids except these. */

@@ -1,5 +1,6 @@
 package io.ringleader.lab.faults.namespaces;
 
+import io.ringleader.config.CommandOrder;
 import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.lab.common.SocketClient;
@@ -35,6 +36,7 @@ public final class NamespaceNode {
     private final int heapMiB;
     private final Optional<Path> changedClasses;
     private final SmallDisk disk;
+    private volatile CommandOrder order = CommandOrder.CONNECTION;
     private volatile Process process;
     /** Increases when the node moves to another address. */
     private volatile int portOffset;
@@ -125,7 +127,16 @@ public final class NamespaceNode {
         // ip replaces itself by the node, so the node has the process id of ip
         List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", namespace));
         command.addAll(ClusterSetup.serve(program(), RingFiles.of(directory, id), id));
+        command.add(orderOption());
         process = Children.start(command, Map.of("RINGLEADER_JAVA_OPTS", "-Xmx" + heapMiB + "m"), log());
+    }
+
+    void useOrder(CommandOrder other) {
+        order = other;
+    }
+
+    String orderOption() {
+        return "--order=" + order.word();
     }
 
     List<String> program() {

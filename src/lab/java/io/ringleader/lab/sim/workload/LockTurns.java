@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim.workload;
 
+import io.ringleader.config.CommandOrder;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.Target;
@@ -39,6 +40,7 @@ final class LockTurns extends PausingClients<Target> {
     }
 
     private final Coverage coverage;
+    private final CommandOrder order;
     private final List<Pair> pairs = new ArrayList<>();
 
     /**
@@ -48,11 +50,12 @@ final class LockTurns extends PausingClients<Target> {
     private final boolean mayNeedEvictions;
 
     LockTurns(Target cluster, Random random, Coverage coverage) {
-        this(cluster, random, coverage, false);
+        this(cluster, random, coverage, false, CommandOrder.CONNECTION);
     }
 
-    LockTurns(Target cluster, Random random, Coverage coverage, boolean mayNeedEvictions) {
+    LockTurns(Target cluster, Random random, Coverage coverage, boolean mayNeedEvictions, CommandOrder order) {
         super(cluster, random, CLIENTS);
+        this.order = order;
         this.mayNeedEvictions = mayNeedEvictions;
         this.coverage = coverage;
         pauseMaxMillis = 30;
@@ -75,7 +78,15 @@ final class LockTurns extends PausingClients<Target> {
             }
         });
         if (isPipelined) {
+            separate(client);
             client.send("get " + pair.data, use);
+        }
+    }
+
+    /** Keeps the next command behind the earlier commands for other keys. */
+    private void separate(TextClient client) {
+        if (order == CommandOrder.KEY) {
+            client.send("mn", answer -> {});
         }
     }
 
@@ -108,6 +119,11 @@ final class LockTurns extends PausingClients<Target> {
             pair.version += mayNeedEvictions && answer.equals("END") ? 0 : 1;
             String value = String.format(Locale.ROOT, mayNeedEvictions ? "%08d" : "%d", pair.version);
             write = TextClient.noreply(TextClient.set(pair.data, 0, value)) + "\r\n";
+        }
+        if (order == CommandOrder.KEY) {
+            client.sendOnly(write);
+            separate(client);
+            write = "";
         }
         client.sendOnly(write + "delete " + pair.lock + " noreply\r\n");
     }

@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim.workload;
 
+import io.ringleader.config.CommandOrder;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.Sight;
@@ -18,6 +19,8 @@ import java.util.stream.IntStream;
  *
  * <p>Suppose a read finds that key 5 was changed three times. The writer always changes key 4 before key 5. So the next
  * read must find that key 4 was changed at least three times, too.
+ *
+ * <p>With {@code --order key}, the writer sends {@code mn} between two changes, unless one of them is a transaction.
  *
  * <p>The writer begins a row of new keys after a lost connection, and before its appends would exceed the largest value.
  */
@@ -111,10 +114,19 @@ final class OrderedWrites extends PausingClients<SimCluster> {
             row.rounds++;
             for (int place = 0; place < KEYS; place++) {
                 burst.append(TextClient.noreply(change(place))).append("\r\n");
+                if (cluster.options().order == CommandOrder.KEY && needsBarrierBehind(place)) {
+                    writer.sendOnly(burst.toString());
+                    burst.setLength(0);
+                    writer.send("mn", answer -> {});
+                }
             }
         }
         writer.sendOnly(burst.toString());
         writer.send("get " + row.key(0), done -> rest(WRITER));
+    }
+
+    private boolean needsBarrierBehind(int place) {
+        return place + 1 < KEYS && !(change(place) + change(place + 1)).contains("ringleader:transaction");
     }
 
     /** Returns the command that changes the key at this place of the row. */

@@ -78,8 +78,12 @@ public enum Workload {
                                     cluster,
                                     random,
                                     coverage,
-                                    !cluster.options().cachePrefixes.isEmpty());
-                        case ORDERED_WRITES -> new OrderedWrites(cluster, random, coverage);
+                                    !cluster.options().cachePrefixes.isEmpty(),
+                                    cluster.options().order);
+                        case ORDERED_WRITES -> {
+                            all.add(new MixedPipelines(cluster, random, coverage));
+                            yield new OrderedWrites(cluster, random, coverage);
+                        }
                         case OWN_KEYS ->
                             new OwnKeys(scene, random, coverage, mix.earlyMillis(), answers::hasRefusedWritesSince);
                     });

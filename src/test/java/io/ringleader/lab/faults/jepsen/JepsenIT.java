@@ -3,6 +3,7 @@ package io.ringleader.lab.faults.jepsen;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.ringleader.config.CommandOrder;
 import io.ringleader.config.ReadPolicy;
 import io.ringleader.lab.faults.jepsen.JepsenRun.Plan;
 import io.ringleader.lab.faults.jepsen.JepsenRun.Result;
@@ -41,6 +42,7 @@ class JepsenIT {
                 SEED,
                 ReadPolicy.Mode.INDEX,
                 0,
+                CommandOrder.CONNECTION,
                 Optional.empty(),
                 "");
         Result result;

@@ -3,6 +3,7 @@ package io.ringleader.lab.faults.jepsen;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ringleader.config.CommandOrder;
 import io.ringleader.config.ReadPolicy;
 import io.ringleader.lab.common.Await;
 import io.ringleader.lab.faults.jepsen.Finding.Validity;
@@ -80,7 +81,7 @@ class VerdictsTest {
         cluster.endedBy(notReady);
         Verdicts verdicts = new Verdicts(List.of(valid, valid, undecided, invalid, run(history(Validity.UNKNOWN))));
         assertThat(verdicts.counts()).isEqualTo("Of 5 runs, 2 were valid, 1 invalid, 1 undecided and 1 not ready.");
-        String args = " | `--seed 7 --reads local --proxies 3` |";
+        String args = " | `--seed 7 --reads local --proxies 3 --order key` |";
         assertThat(verdicts.table().lines().skip(3))
                 .containsExactly(
                         "| `set`, `kill` | undecided | `linearizable`" + args,
@@ -99,7 +100,17 @@ class VerdictsTest {
                 .orElseThrow();
         Workload work = Workloads.all().get("set").get();
         Plan plan = new Plan(
-                "set", work, kill, Duration.ZERO, Duration.ZERO, 8, ReadPolicy.Mode.LOCAL, 3, Optional.empty(), "");
+                "set",
+                work,
+                kill,
+                Duration.ZERO,
+                Duration.ZERO,
+                8,
+                ReadPolicy.Mode.LOCAL,
+                3,
+                CommandOrder.KEY,
+                Optional.empty(),
+                "");
         List<Finding> findings = List.of(finding, cluster.check(0, List.of()));
         return new Result(plan, Path.of("run"), findings, new Journal().counts(), 0);
     }
