@@ -197,6 +197,19 @@ class LocalIT {
         }
     }
 
+    /** In the default order, this pipeline would be a run. */
+    @Test
+    void theNodesAndTheProxyGetTheOrder() throws IOException {
+        Run run = new Run("first", "--order", "key", "--proxy", "--nodes=1", "--base-port=" + basePort);
+        run.awaitBanner();
+        try (SocketClient client = new SocketClient(clientPort(1))) {
+            client.send("delete a noreply\r\ndelete b noreply\r\ndelete c noreply\r\n".repeat(5));
+            assertThat(client.stats("transactions")).containsEntry("runs", "0");
+        }
+        assertThat(run.process.children().map(child -> child.info().commandLine().orElse("")))
+                .anyMatch(line -> line.matches(".* proxy .*--order=key.*"));
+    }
+
     @Test
     void theClusterKeepsItsDataWhenItGrowsOrShrinks() throws IOException {
         Run three = firstRun();
