@@ -37,6 +37,7 @@ final class Runs implements Coordinator.RunClient {
     private final CommandQueue queue;
     private final CurrentStep step;
     private final Answers answers;
+    private final StepRoom room;
     private final Cancellation cancellation;
     private final Outcomes outcomes;
     private final EarlierWrites earlierWrites;
@@ -67,6 +68,7 @@ final class Runs implements Coordinator.RunClient {
         queue = parts.queue;
         step = parts.step;
         answers = parts.answers;
+        room = parts.room;
         cancellation = parts.cancellation;
         outcomes = parts.outcomes;
         earlierWrites = parts.earlierWrites;
@@ -126,6 +128,7 @@ final class Runs implements Coordinator.RunClient {
         }
         Together together = new Together();
         long roomBytes = services.transactions().runMaxBytes();
+        boolean isLimited = room.hasLimitForAllKeys(queue.head());
         long expectedBytes = 0;
         int writeSteps = 1;
         int commands = 0;
@@ -149,7 +152,7 @@ final class Runs implements Coordinator.RunClient {
                 writeSteps += next.isWrite() ? 1 : 0;
             }
             together.add(next);
-            expectedBytes += next.expectedBytes;
+            expectedBytes += isLimited && next.group == first.group ? 0 : next.expectedBytes;
             commands++;
             endOfWrites = next.isWrite() ? number + 1 : endOfWrites;
         }

@@ -156,6 +156,11 @@ final class StepRoom {
         return limit;
     }
 
+    /** Returns whether this command begins a gat with a limit. However many keys it has, such a gat needs only one step. */
+    boolean hasLimitForAllKeys(long firstNumber) {
+        return queue.get(firstNumber).group != Command.READS_OF_LOG && limitFor(firstNumber) != ValueLimit.NONE;
+    }
+
     private boolean claimLimit(Command write, int limit) {
         write.expect(write.length() + limit + Command.OVERHEAD_BYTES);
         if (!answers.claimFor(write, write.partition)) {

@@ -61,9 +61,20 @@ class StepsTest extends SessionHarness {
     }
 
     @Test
-    void aGatOfManyKeysBecomesARun() {
+    void aGatOfManyKeysNeedsNoRun() {
         side.mayRun = true;
         client.says("gat 5" + (" " + key + " " + other).repeat(10) + "\r\n");
+        side.answerAll(next -> {
+            assertThat(next.op()).isNotEqualTo(Op.RUN);
+            side.answer(next, Result.MISS);
+        });
+        assertThat(client.heard()).isEqualTo("END\r\n");
+    }
+
+    @Test
+    void aGatWhoseLimitsHaveNoRoomBecomesARun() {
+        side.mayRun = true;
+        client.says("gat 5" + (" " + key + " " + other).repeat(25) + "\r\n");
         assertThat(side.next().op()).isEqualTo(Op.RUN);
     }
 
