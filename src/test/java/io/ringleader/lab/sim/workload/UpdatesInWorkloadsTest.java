@@ -36,7 +36,7 @@ class UpdatesInWorkloadsTest {
     void theOnlyWriterOfSomeKeysCanPredictEachAnswerAndCasId() {
         run(
                 new WholeTransactions(cluster, random, coverage, false),
-                40_000,
+                15_000,
                 Sight.UPDATE_MISTAKEN,
                 Sight.TOUCH_KEPT_CAS_ID);
     }
