@@ -485,7 +485,7 @@ public final class Budget {
             if (reserveHolder == this) {
                 return inReserveBytes + bytes <= size.reserveBytes();
             }
-            return reserveHolder == null && isItsTurn && !isStuck(toLane);
+            return size.reserveBytes() > 0 && reserveHolder == null && isItsTurn && !isStuck(toLane);
         }
 
         private long heldIn(Lane ofLane) {

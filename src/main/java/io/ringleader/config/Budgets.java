@@ -65,7 +65,22 @@ public record Budgets(Limits limits) {
         return new Size("commits", Math.max(64 * KIB, quarterBytes() / 4), limits.batchMaxBytes() + 4 * KIB);
     }
 
+    /**
+     * Transactions with {@code wait}, and the commands behind them. Each connection has room for a short one. There is no
+     * reserve, because a waiter would hold it for long. {@link #heapBytes} leaves out this budget and {@link #watches}: they live on
+     * the spare heap, apart from a quarter, which is well within the share of the garbage collector.
+     */
+    public Size waiters() {
+        long wantedBytes = limits.maxConnections() * 3 * KIB + 4 * largestBytes();
+        return Size.inRegions("waiters", Math.min(wantedBytes, limits.clientBuffersMaxBytes()), 0);
+    }
+
     // ---- for replicas
+
+    /** What a leader remembers of the keys that gateways watch. */
+    public Size watches() {
+        return Size.inRegions("watches", waiters().commonBytes() / 4, 0);
+    }
 
     /** Entries that this node has proposed as a leader, until they are committed and on its own disk. */
     public Size uncommitted() {

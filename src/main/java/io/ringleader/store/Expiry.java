@@ -69,6 +69,13 @@ public final class Expiry {
         return item != null && (!item.isVisibleAt(nowMillis) || items.isFlushDueAt(nowMillis));
     }
 
+    /** Returns how long it takes until the item is {@linkplain #isDue due}; a huge number for never. */
+    long millisUntilDue(Item item, long nowMillis) {
+        long flushMillis = item == null || !items.isFlushDueAt(Long.MAX_VALUE) ? Long.MAX_VALUE : items.flushAtMillis();
+        long ownMillis = item == null || item.expiresAtMillis() == Item.NEVER ? Long.MAX_VALUE : item.expiresAtMillis();
+        return Math.max(1, Math.min(flushMillis, ownMillis) - nowMillis);
+    }
+
     /**
      * Returns whether an item expires, or a planned flush becomes due, between the last time stamp and
      * {@code nowMillis}. If so, a {@link CommandBatch#tick} would remove items.

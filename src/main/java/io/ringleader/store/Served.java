@@ -1,5 +1,7 @@
 package io.ringleader.store;
 
+import java.util.List;
+import java.util.ArrayList;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Result;
@@ -11,6 +13,9 @@ import java.util.OptionalLong;
 
 /** What a store has done with one batch of reads. It no longer changes after the store has returned it. */
 public final class Served {
+    /** An answered read with {@code Options.WATCH}. Its item expires or is flushed after {@code dueInMillis}. */
+    public record Watched(long keyHash, long missedChances, long dueInMillis) {}
+
     private final LastChanges lastChanges;
     private final boolean hasChanges;
     private final long[] changes;
@@ -21,6 +26,7 @@ public final class Served {
     private int deferred;
     private boolean hasStopped;
     private OptionalLong lockedKey = OptionalLong.empty();
+    private List<Watched> watched = List.of();
 
     Served(LastChanges lastChanges, int commandCount, ByteWriter results, int maxResultBytes) {
         this.lastChanges = lastChanges;
@@ -80,6 +86,15 @@ public final class Served {
         long resultBytes = item == null ? 1 : GeneralExecutor.resultBytes(command, item);
         long changeBytes = hasChanges ? (answered + 1L) * 2 * Long.BYTES : 0;
         return answered == 0 || results.length() + resultBytes + changeBytes <= maxLength;
+    }
+
+    public List<Watched> watched() {
+        return watched;
+    }
+
+    void watch(CommandReader read, long dueInMillis) {
+        watched = watched.isEmpty() ? new ArrayList<>() : watched;
+        watched.add(new Watched(read.keyHash(), Math.max(0, read.delta()), dueInMillis));
     }
 
     void onAnswered() {

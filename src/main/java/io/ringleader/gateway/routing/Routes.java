@@ -83,7 +83,7 @@ public final class Routes {
         readInZone(true);
     }
 
-    boolean hasZoneOfProxy() {
+    public boolean hasZoneOfProxy() {
         return zoneOfProxy != null;
     }
 
@@ -217,7 +217,8 @@ public final class Routes {
         if (queue.write
                 || leader == Servers.NO_NODE
                 || leader == self
-                || (hasZoneOfProxy() && (batch.needsLeader() || batch.aside.isDeferred))
+                || batch.needsLeader()
+                || (hasZoneOfProxy() && batch.aside.isDeferred)
                 || avoided.nearReplicaOf(queue.partition)) {
             return Servers.NO_NODE;
         }

@@ -146,6 +146,11 @@ final class ClientConnection {
         return isClosing;
     }
 
+    /** Whether the client has not ended its input, and the gateway would notice the end. */
+    boolean isHeard() {
+        return isOpen && !isClosing && !isEnding && !isStalled && !socket.isWaitingForMemory();
+    }
+
     /** Reads no more commands, and closes the connection when the queue is answered. */
     void quit() {
         isClosing = true;

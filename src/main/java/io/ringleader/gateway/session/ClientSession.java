@@ -33,6 +33,7 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
     private final Departure departure; // notices that a client has left without its replies
     private final EarlierWrites earlierWrites; // writes with noreply on other connections
     private final SlowClient slowClient;
+    private final WaitingTransaction waiting;
     private final SoloCommands solo; // commands that run alone, such as flush_all and stats
 
     /** Whether {@link Steps#execute} is running. */
@@ -50,6 +51,7 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
         earlierWrites = parts.earlierWrites;
         cancellation = parts.cancellation;
         deadline = parts.deadline;
+        waiting = parts.waiting;
         departure = new Departure(services, parts.queue, cancellation);
         solo = new SoloCommands(parts, transaction, queries);
         backpressure = new ClientBackpressure(parts, refusals, login, departure);
@@ -99,6 +101,7 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
      */
     private void proceed() {
         if (!client.isOpen()) {
+            waiting.endIfUnheard();
             backpressure.releaseAfterLastResult();
         } else if (!isExecuting && !client.isBeingParsed()) {
             isExecuting = true;
@@ -182,6 +185,7 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
     public void onClosed(String reason) {
         departure.onEnd();
         client.onClosed();
+        waiting.endIfUnheard();
         backpressure.onClosed();
         services.sessions().remove(this);
         services.admission().leave(this);

@@ -33,6 +33,7 @@ public final class ClientStats {
     private final long[] counts = new long[Stat.values().length];
 
     private long cancelledWrites;
+    private long waiters;
 
     /** Only a proxy reports this number, because a node counts the refusals of its replicas. */
     private long refusedWithoutMemory;
@@ -157,6 +158,15 @@ public final class ClientStats {
         return cancelledWrites;
     }
 
+    void addWaiters(int change) {
+        waiters += change;
+    }
+
+    /** Returns how many transactions with {@code wait} or {@code changed} have begun, and have no reply yet. */
+    public long waiters() {
+        return waiters;
+    }
+
     void onIdleKick() {
         count(Stat.IDLE_KICKS);
     }
@@ -210,5 +220,6 @@ public final class ClientStats {
         for (Stat each : Stat.values()) {
             stat.accept(each.name().toLowerCase(Locale.ROOT), counts[each.ordinal()]);
         }
+        stat.accept("curr_waiters", waiters);
     }
 }

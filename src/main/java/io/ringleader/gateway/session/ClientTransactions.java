@@ -1,5 +1,6 @@
 package io.ringleader.gateway.session;
 
+import io.ringleader.gateway.transaction.Waiters;
 import static io.ringleader.invariant.Invariant.expect;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -36,7 +37,7 @@ public final class ClientTransactions {
      * A transaction as its client has sent it. {@code mistake} says what is wrong with the request; it is empty if the
      * request is correct.
      */
-    record Parsed(TransactionPlan plan, Optional<String> mistake) {
+    record Parsed(TransactionPlan plan, Optional<TransactionText.Wait> waiting, Optional<String> mistake) {
         Set<Long> keyHashes() {
             return plan.keyHashes();
         }
@@ -60,6 +61,8 @@ public final class ClientTransactions {
      */
     public final Budget open;
 
+    public final Waiters waiters;
+
     private int openCount;
     final TransactionHolds holds;
     private final BooleanSupplier mayRun;
@@ -74,7 +77,8 @@ public final class ClientTransactions {
                 coordinator,
                 clock,
                 () -> true,
-                open);
+                open,
+                new Waiters(limits.sizes().budgets().waiters(), coordinator, loop));
     }
 
     /**
@@ -86,7 +90,9 @@ public final class ClientTransactions {
             Coordinator coordinator,
             Clock clock,
             BooleanSupplier mayRun,
-            Budget open) {
+            Budget open,
+            Waiters waiters) {
+        this.waiters = waiters;
         this.mayRun = mayRun;
         this.open = open;
         itemMaxBytes = limits.itemMaxBytes();
@@ -107,7 +113,7 @@ public final class ClientTransactions {
                 clock.wallMillis(),
                 (buffer, keyOffset, keyLength, part, isName) ->
                         plan.add(router.partitionOf(buffer, keyOffset, keyLength), part, isName));
-        return new Parsed(plan, mistake);
+        return new Parsed(plan, text.waiting(), mistake);
     }
 
     boolean mayRun() {
@@ -145,7 +151,11 @@ public final class ClientTransactions {
      * @param onMistake called instead of the handler if an update does not fit its item
      */
     void begin(Parsed request, long sinceNanos, ResultHandler handler, Consumer<String> onMistake) {
-        Coordinator.Client client = new Coordinator.Client() {
+        coordinator.begin(request.plan(), outcomeFor(handler, onMistake), sinceNanos);
+    }
+
+    static Coordinator.Client outcomeFor(ResultHandler handler, Consumer<String> onMistake) {
+        return new Coordinator.Client() {
             @Override
             public void onVerdict(byte verdict, byte[] refusedKey) {
                 if (verdict == Vote.NON_NUMERIC) {
@@ -170,7 +180,6 @@ public final class ClientTransactions {
                 return handler.hasGivenUp(0);
             }
         };
-        coordinator.begin(request.plan(), client, sinceNanos);
     }
 
     /** Counts a new transaction of several commands. Returns false if too many such transactions are open. */

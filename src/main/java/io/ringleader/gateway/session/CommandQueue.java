@@ -130,10 +130,10 @@ final class CommandQueue {
         command.forgetBytes();
     }
 
-    /** Stops counting the first command, which has no bytes. The memory of a connection includes one such command. */
-    void uncharge(Command first) {
-        chargedBytes -= first.chargedBytes;
-        first.charge(0);
+    /** Stops counting a command that counts elsewhere. The memory of a connection includes one command without bytes. */
+    void uncharge(Command command) {
+        chargedBytes -= command.chargedBytes;
+        command.charge(0);
     }
 
     /** Drops this command and all later commands. The client gets no replies to them. */

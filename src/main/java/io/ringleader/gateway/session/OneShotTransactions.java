@@ -9,6 +9,8 @@ import java.util.Set;
  * is not allowed, and {@link SoloCommands} refuses it.
  */
 final class OneShotTransactions {
+    final WaitingTransaction waiting;
+
     private final ClientServices services;
     private final CommandQueue queue;
     private final CurrentStep step;
@@ -23,6 +25,7 @@ final class OneShotTransactions {
         queue = parts.queue;
         step = parts.step;
         outcomes = parts.outcomes;
+        waiting = parts.waiting;
     }
 
     /** Returns whether the transaction may join the current step. */
@@ -32,6 +35,9 @@ final class OneShotTransactions {
         }
         if (next.parsed == null) {
             next.onParsed(services.transactions().read(next.array(), next.length()));
+        }
+        if (next.parsed.waiting().isPresent()) {
+            return step.isOver();
         }
         return step.together.admitsTransaction(next.parsed.keyHashes())
                 && (!step.hasInFlight() || services.transactions().haveRoom(next.parsed));
@@ -52,6 +58,10 @@ final class OneShotTransactions {
         if (parsed.mistake().isPresent()) {
             step.together.release(keys);
             outcomes.setMistake(number, parsed.mistake().get());
+            return;
+        }
+        if (parsed.waiting().isPresent()) {
+            waiting.begin(parsed, number);
             return;
         }
         step.onTransactionSent();

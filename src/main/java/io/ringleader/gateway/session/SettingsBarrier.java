@@ -44,7 +44,7 @@ final class SettingsBarrier implements ResultHandler {
     /** A proxy follows the rules of the leader, because a follower may have other protections in its file. */
     @Override
     public boolean needsLeader() {
-        return true;
+        return services.router().routes.hasZoneOfProxy();
     }
 
     /** A new node follows the settings only when it has written them to its disk. */

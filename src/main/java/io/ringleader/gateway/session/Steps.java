@@ -81,7 +81,7 @@ final class Steps implements ResultHandler {
     void execute() {
         do {
             writeReplies();
-        } while (transaction.executeWaiting() || beginCommands());
+        } while (transaction.executeWaiting() || beginCommands() || oneShots.waiting.endIfUnheard());
         step.checkInvariants();
     }
 

@@ -30,6 +30,7 @@ public final class StoreReads {
     private final PartitionTimes times;
     final ReadResults room;
     private final LockWaiters waiters;
+    private final Watches watches;
     private final ByteWriter results;
     private final ResultSender sender;
     private final LoopRef<? extends StoreHost.Ticks> raft;
@@ -41,6 +42,7 @@ public final class StoreReads {
             PartitionTimes times,
             ReadResults room,
             LockWaiters waiters,
+            Watches watches,
             ByteWriter results,
             ResultSender sender,
             LoopRef<? extends StoreHost.Ticks> raft) {
@@ -48,6 +50,7 @@ public final class StoreReads {
         this.times = times;
         this.room = room;
         this.waiters = waiters;
+        this.watches = watches;
         this.results = results;
         this.sender = sender;
         this.raft = raft;
@@ -177,6 +180,9 @@ public final class StoreReads {
     private int send(PartitionStore store, BatchRequest request, Served served) {
         require(store == stores.apply(request.partition()), "only the present store answers reads");
         expect(served.answered() <= Math.max(0, request.commandCount()), "each read has at most one result");
+        if (!served.watched().isEmpty()) {
+            watches.add(store, request, served.watched());
+        }
         BatchResult result = BatchResult.ok(request.id(), served.answered(), results.toByteArray());
         result = store.isClosed() ? result.ofClosedPartition() : result;
         sender.sendResult(

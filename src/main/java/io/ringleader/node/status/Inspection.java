@@ -104,6 +104,7 @@ public final class Inspection {
         return new NodeFacts.Transactions(
                 counts,
                 underWay,
+                parts.clients().waiters(),
                 counters.get(Counter.TRANSACTIONS_BUSY) + counters.get(Counter.TRANSACTIONS_WAITED),
                 stores.lockedKeys(),
                 counters.get(Counter.LOCKED_MILLIS));

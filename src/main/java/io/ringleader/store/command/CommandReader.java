@@ -186,6 +186,7 @@ public final class CommandReader extends ByteCursor {
         exptime = exptimeOperand(Options.TOUCH);
         vivifyExptime = exptimeOperand(Options.VIVIFY);
         recacheExptime = exptimeOperand(Options.RECACHE);
+        delta = operand(Options.WATCH);
         initial = 0;
         if (op == Op.ARITHMETIC) {
             delta = readLong();
@@ -268,7 +269,7 @@ public final class CommandReader extends ByteCursor {
 
     /**
      * Returns the number to add or subtract, unsigned. For a {@link Op#HOLD}, returns the number that identifies the
-     * hold.
+     * hold. For a fetch, returns the operand of {@link Options#WATCH}.
      */
     public long delta() {
         return delta;

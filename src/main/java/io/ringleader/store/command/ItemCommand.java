@@ -96,6 +96,11 @@ public final class ItemCommand {
         return with(Options.RECACHE);
     }
 
+    public ItemCommand watch(long missedChances) {
+        delta = missedChances;
+        return with(Options.WATCH);
+    }
+
     /**
      * Sets the number that arithmetic with {@link Options#VIVIFY} stores if there is no item. Without this call, it is
      * 0.
@@ -176,6 +181,7 @@ public final class ItemCommand {
         operand(w, Options.TOUCH, exptime);
         operand(w, Options.VIVIFY, vivifyExptime);
         operand(w, Options.RECACHE, recacheExptime);
+        operand(w, Options.WATCH, delta);
         if (op == Op.ARITHMETIC) {
             w.putLong(delta);
             operand(w, Options.VIVIFY, initial);

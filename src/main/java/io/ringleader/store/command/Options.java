@@ -68,6 +68,12 @@ public final class Options {
      */
     public static final int REMOVE_IF_REFUSED = 1 << 14;
 
+    /**
+     * Operand: how many chances the gateway has missed, see {@code KeyWatch}. The replica tells the gateway of the next change
+     * of the key. Only a read has this option, so it is never in the log.
+     */
+    public static final int WATCH = 1 << 15;
+
     private static final int FETCH = COMPARE
             | NEW_CAS
             | TOUCH
@@ -78,6 +84,7 @@ public final class Options {
             | TTL_BEFORE
             | RECACHE_BEFORE
             | UNSEEN
+            | WATCH
             | TTL_BETWEEN;
     private static final int STORE = COMPARE | NEW_CAS | TOUCH | VIVIFY | STALE | REMOVE_IF_REFUSED;
     private static final int REMOVE = COMPARE | NEW_CAS | TOUCH | STALE | EMPTY;

@@ -39,7 +39,7 @@ public final class NumericText {
         return parse(whole, 0, whole.length);
     }
 
-    private boolean parse(byte[] text, int offset, int length) {
+    public boolean parse(byte[] text, int offset, int length) {
         reachedEnd = false;
         int at = offset;
         int end = offset + length;

@@ -112,6 +112,9 @@ public final class Items {
     /** See {@link #takeAwaitedBytes}. */
     private long awaitedBytes;
 
+    /** Null unless a client waits for a change. */
+    private ItemObserver observer;
+
     public Items(int partition, int partitions) {
         this(partition, partitions, 0, 0, NO_FLUSH);
     }
@@ -277,6 +280,9 @@ public final class Items {
      */
     public long put(ItemDraft draft) {
         long hash = draft.hash();
+        if (observer != null) {
+            observer.onChange(hash);
+        }
         if (cacheFlush != null && cacheFlush.prefixes().matches(draft.key(), draft.keyOffset(), draft.keyLength)) {
             sweep(ItemTable.shardOf(hash, shards));
         }
@@ -380,7 +386,15 @@ public final class Items {
         }
     }
 
+    /** @param newObserver null for none */
+    public void observe(ItemObserver newObserver) {
+        observer = newObserver;
+    }
+
     public void remove(Item item) {
+        if (observer != null) {
+            observer.onChange(item.hash());
+        }
         table.remove(item.hash(), item.address());
         forget(item, true);
         pages.free(item.address());
@@ -392,6 +406,9 @@ public final class Items {
      * @param prefixes null to remove all items
      */
     public void flush(long exptime, CachePrefixes prefixes) {
+        if (observer != null) {
+            observer.onFlush();
+        }
         long atMillis = exptime <= 0 ? timeMillis : expiryOf(exptime);
         boolean isLater = atMillis > timeMillis;
         flushAtMillis = isLater ? atMillis : NO_FLUSH;

@@ -89,6 +89,7 @@ public final class StoreHostSchedule {
                 storeLoop,
                 world,
                 new Budget.Size("reads", 1 << 30, 1 << 30),
+                new Budget.Size("watches", 10_000, 0),
                 1_000_000_000,
                 this::onBatchResult,
                 raft);

@@ -42,6 +42,7 @@ class StoreHostTest {
             storeLoop,
             world,
             new Budget.Size("reads", 1_000, 1_000),
+            new Budget.Size("watches", 10_000, 0),
             1_000_000_000,
             (node, response) -> answered.add(response.requestId()),
             raft);

@@ -67,6 +67,7 @@ class StatisticsTest {
                 storeLoop,
                 world,
                 new Budget.Size("reads", 1_000, 1_000),
+                new Budget.Size("watches", 10_000, 0),
                 1_000_000_000,
                 (node, response) -> {},
                 null);

@@ -1,0 +1,231 @@
+package io.ringleader.gateway.transaction;
+
+import static io.ringleader.invariant.Invariant.require;
+
+import io.ringleader.gateway.routing.ResultHandler;
+import io.ringleader.loop.Clock;
+import io.ringleader.mark.Marks;
+import io.ringleader.memcached.Failure;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Encodable;
+import io.ringleader.store.command.ItemCommand;
+import io.ringleader.store.command.Options;
+import io.ringleader.store.command.ResultReader;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Reads one key for all {@link Waiter}s of this gateway, and gives them their turns. The read asks the leader for a notice at the
+ * next change of the key, and each notice causes another read. The oldest waiter whose condition holds makes an attempt. The next
+ * turn needs a read that begins after this attempt, so a free lock costs one attempt of this gateway.
+ *
+ * <p>The gateway next to the leader would win each race for a lock. So a read also says how many chances this gateway has missed
+ * since it last won. If a rival has missed more, the leader says so, and this gateway gives the rival a head start.
+ */
+final class KeyWatch implements Encodable, ResultHandler {
+    /** The head start for each further chance that a rival has missed. */
+    private static final long HEAD_START_NANOS = 10 * Clock.NANOS_PER_MILLI;
+
+    private static final long HEAD_START_MAX_NANOS = 250 * Clock.NANOS_PER_MILLI;
+
+    /** The next waiter goes on after this time, because an attempt may hang in another partition. */
+    private static final long TURN_MAX_NANOS = 250 * Clock.NANOS_PER_MILLI;
+
+    private static final long COMMAND_BYTES = 16;
+
+    interface Turn {
+        void end(boolean hasWon);
+    }
+
+    /** The place of one waiter in the line for this key. */
+    final class Place {
+        private final Waiter waiter;
+        private final Condition condition;
+
+        /** An earlier read may show an older item than the client has already seen. */
+        private final long firstRead = reads + 1;
+
+        /** Whether a read has left the waiter in the line. */
+        private boolean wasRead;
+
+        private Place(Waiter waiter, Condition condition) {
+            this.waiter = waiter;
+            this.condition = condition;
+        }
+
+        boolean wasRead() {
+            return wasRead;
+        }
+
+        void leave() {
+            line.remove(this);
+            removeIfUnused();
+        }
+    }
+
+    final long keyHash;
+
+    private final Waiters all;
+    private final byte[] key;
+    private final SortedSet<Place> line = new TreeSet<>(Comparator.comparingLong(place -> place.waiter.number));
+
+    /** How many reads have begun. At most one is in flight. */
+    private long reads;
+
+    private boolean isReading;
+    private boolean needsRead;
+
+    /** The attempt or the head start for which the line waits; null if there is none. */
+    private Turn turn;
+
+    /** An earlier read may not show the effect of the last turn. */
+    private long firstReadOfTurn;
+
+    private long missedChances;
+
+    /** How many more chances a rival has missed, as the leader has said about the present read. */
+    private long rivalsLead;
+
+    private boolean hasGivenHeadStart;
+
+    KeyWatch(Waiters all, byte[] key, long keyHash) {
+        this.all = all;
+        this.key = key;
+        this.keyHash = keyHash;
+    }
+
+    Place join(Waiter waiter, Condition condition) {
+        Place place = new Place(waiter, condition);
+        require(line.add(place), "a waiter has one place for each key");
+        if (turn == null || !waiter.makesAttempts()) {
+            read(); // otherwise the end of the turn begins a read
+        }
+        return place;
+    }
+
+    private void removeIfUnused() {
+        if (line.isEmpty() && turn == null) {
+            all.remove(this, key);
+        }
+    }
+
+    // ---- reads
+
+    /** @param lead 0 if the key may have changed */
+    void onNotice(long lead) {
+        if (lead == 0) {
+            read();
+        } else {
+            rivalsLead = lead;
+        }
+    }
+
+    /** Begins a read, now or after the read in flight. */
+    void read() {
+        needsRead = isReading;
+        if (!isReading && !line.isEmpty()) {
+            isReading = true;
+            reads++;
+            rivalsLead = 0;
+            int partition = all.router.partitionOf(key, 0, key.length);
+            all.router.ask(partition, false, this, COMMAND_BYTES + key.length, 0, this, 0);
+        }
+    }
+
+    @Override
+    public void encode(ByteWriter out) {
+        boolean needsValue = line.stream().anyMatch(place -> place.condition.needsValue());
+        ItemCommand fetch = new ItemCommand().fetch().with(Options.UNSEEN | (needsValue ? Options.VALUE : 0));
+        (all.hasNotices() ? fetch.watch(missedChances) : fetch).writeTo(out, key, 0, key.length);
+    }
+
+    @Override
+    public long keyHash() {
+        return keyHash;
+    }
+
+    /** The leader learns of a change first, and can compare all rivals. */
+    @Override
+    public boolean needsLeader() {
+        return all.hasNotices();
+    }
+
+    @Override
+    public void onResult(boolean write, long slot, byte[] results, int offset, int end) {
+        ResultReader item = ResultReader.first(results, offset, end);
+        Place next = null;
+        List<Place> places = placesOfRead();
+        for (Place place : places) {
+            if (!place.waiter.makesAttempts() && line.contains(place)) {
+                place.waiter.onRead(place.condition.holds(item));
+            } else if (next == null && line.contains(place) && place.condition.holds(item)) {
+                next = place;
+            }
+        }
+        if (next == null) {
+            onNoChance();
+        } else if (turn == null && reads >= firstReadOfTurn && line.contains(next)) {
+            onChance(next, item);
+        }
+        places.forEach(place -> place.wasRead = true);
+        endRead();
+    }
+
+    @Override
+    public void onFailure(boolean write, long slot, Failure failure) {
+        placesOfRead().stream().filter(line::contains).forEach(place -> place.waiter.onReadFailed(failure));
+        endRead();
+    }
+
+    /** Returns a copy, because a reply may let a session begin its next wait. */
+    private List<Place> placesOfRead() {
+        return line.stream().filter(place -> place.firstRead <= reads).toList();
+    }
+
+    private void endRead() {
+        isReading = false;
+        if (needsRead) {
+            read();
+        }
+        removeIfUnused();
+    }
+
+    // ---- turns
+
+    /** Ends a head start, because the rival has used it. */
+    private void onNoChance() {
+        turn = hasGivenHeadStart ? null : turn;
+        hasGivenHeadStart = false;
+    }
+
+    private void onChance(Place next, ResultReader item) {
+        missedChances += hasGivenHeadStart ? 0 : 1;
+        hasGivenHeadStart = rivalsLead > 0 && !hasGivenHeadStart;
+        if (hasGivenHeadStart) {
+            Marks.reached("a gateway gives a rival a head start");
+            beginTurn(Math.min(rivalsLead, HEAD_START_MAX_NANOS / HEAD_START_NANOS) * HEAD_START_NANOS);
+        } else {
+            next.waiter.takeTurn(key, item, beginTurn(TURN_MAX_NANOS));
+        }
+    }
+
+    private Turn beginTurn(long mostNanos) {
+        Turn begun = new Turn() {
+            @Override
+            public void end(boolean hasWon) {
+                missedChances = hasWon ? 0 : missedChances;
+                if (turn == this) {
+                    turn = null;
+                    firstReadOfTurn = reads + 1;
+                    read();
+                    removeIfUnused();
+                }
+            }
+        };
+        turn = begun;
+        all.coordinator.after(mostNanos, () -> begun.end(false));
+        return begun;
+    }
+}

@@ -1,0 +1,183 @@
+package io.ringleader.gateway.transaction;
+
+import java.util.function.BooleanSupplier;
+import static io.ringleader.invariant.Invariant.require;
+
+import io.ringleader.mark.Marks;
+import io.ringleader.memcached.Failure;
+import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.command.Vote;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A transaction that waits until its conditions hold. It watches one key whose condition fails, and makes an
+ * <em>attempt</em> when a read shows that this condition holds. An attempt is an ordinary {@link Transaction}. If a key refuses the
+ * attempt, the waiter watches that key. Any other outcome is the reply.
+ *
+ * <p>A new waiter reads before its first attempt. Otherwise a client that releases a lock and asks for it again would pass all
+ * other waiters. A waiter also watches its name ({@code once}), because another copy of the request may commit meanwhile.
+ *
+ * <p>A waiter for {@code changed} makes no attempt: the read is its answer.
+ */
+public final class Waiter {
+    /**
+     * @param outcome receives the outcome as for any transaction. The verdict NO means that the wait has ended
+     * @param isPresent whether the client is known to be still waiting for the reply
+     */
+    public record Client(Coordinator.Client outcome, BooleanSupplier isPresent) {}
+
+    /** Lower for older waiters. */
+    final long number;
+
+    final long deadlineNanos;
+
+    private final Waiters all;
+    private final Client client;
+
+    /** Null for {@code changed}. */
+    private final TransactionPlan plan;
+
+    /** One place for the failing condition, and one for the name. Empty during an attempt. */
+    private final List<KeyWatch.Place> places = new ArrayList<>(2);
+
+    /** The cas id that the key of the name had when this waiter last saw it. */
+    private long casOfName;
+
+    private boolean hasAttempted;
+    private boolean isEnding;
+    private boolean isAnswered;
+
+    Waiter(Waiters all, long number, long deadlineNanos, TransactionPlan plan, Client client) {
+        this.all = all;
+        this.number = number;
+        this.deadlineNanos = deadlineNanos;
+        this.plan = plan;
+        this.client = client;
+    }
+
+    boolean makesAttempts() {
+        return plan != null;
+    }
+
+    public boolean isAnswered() {
+        return isAnswered;
+    }
+
+    /** Begins a transaction. */
+    void begin() {
+        List<Condition> conditions = Condition.allOf(plan);
+        if (conditions.isEmpty() || all.hasPassed(deadlineNanos)) {
+            attempt(hasWon -> {});
+        } else {
+            await(conditions);
+        }
+    }
+
+    /** Begins to watch the key of the first condition, and the name. */
+    void await(List<Condition> conditions) {
+        conditions.stream().findFirst().ifPresent(first -> places.add(all.join(this, first)));
+        if (makesAttempts() && plan.hasName()) {
+            places.add(all.join(this, new Condition.Changed(plan.name(), casOfName)));
+        }
+    }
+
+    /**
+     * Ends the wait. An attempt in flight still gives its own answer. If nothing is known about the conditions yet, the waiter
+     * acts like a request without {@code wait}, so a short wait does not miss a free lock.
+     */
+    public void end() {
+        isEnding = true;
+        if (places.isEmpty()) {
+            return;
+        }
+        if (hasAttempted || places.stream().allMatch(KeyWatch.Place::wasRead)) {
+            onVerdict(Vote.NO, null);
+        } else if (makesAttempts()) {
+            attempt(hasWon -> {});
+        }
+    }
+
+    /** Called for {@code changed}, with the result of each read that has begun after this waiter has arrived. */
+    void onRead(boolean hasChanged) {
+        if (hasChanged || isEnding) {
+            onVerdict(hasChanged ? Vote.YES : Vote.NO, null);
+        }
+    }
+
+    void onReadFailed(Failure failure) {
+        answer(() -> client.outcome.onFailure(Failure.notApplied(failure.reason())));
+    }
+
+    /**
+     * Called when the condition for this key holds, and no older waiter comes first.
+     *
+     * @param endTurn called once, with whether the transaction has taken effect
+     */
+    void takeTurn(byte[] key, ResultReader item, KeyWatch.Turn endTurn) {
+        if (!client.isPresent.getAsBoolean() || all.hasPassed(deadlineNanos)) {
+            end(); // does nothing if the test has closed the connection, and so has ended the wait
+            endTurn.end(false);
+            return;
+        }
+        if (Arrays.equals(key, plan.name())) {
+            casOfName = Condition.casOf(item);
+        }
+        attempt(endTurn);
+    }
+
+    private void attempt(KeyWatch.Turn turn) {
+        require(!isAnswered && !(isEnding && hasAttempted), "no further attempt begins after the wait has ended");
+        hasAttempted = true;
+        leavePlaces();
+        all.coordinator.begin(plan, new Coordinator.Client() {
+            @Override
+            public void onVerdict(byte verdict, byte[] refusedKey) {
+                if (verdict == Vote.NO && !isEnding && !all.hasPassed(deadlineNanos)) {
+                    Marks.reached("a waiter's attempt is refused");
+                    awaitKey(refusedKey);
+                } else {
+                    Waiter.this.onVerdict(verdict, refusedKey);
+                }
+                turn.end(verdict == Vote.YES);
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                answer(() -> client.outcome.onFailure(failure));
+                turn.end(false);
+            }
+
+            @Override
+            public boolean hasGivenUp() {
+                return client.outcome.hasGivenUp();
+            }
+        });
+    }
+
+    /** @param key null if the vote has named no key */
+    private void awaitKey(byte[] key) {
+        List<Condition> conditions = Condition.allOf(plan);
+        conditions.removeIf(each -> key != null && !Arrays.equals(each.key(), key));
+        await(conditions);
+        require(!places.isEmpty(), "only a condition or a name refuses a transaction");
+    }
+
+    private void onVerdict(byte verdict, byte[] refusedKey) {
+        answer(() -> client.outcome.onVerdict(verdict, refusedKey));
+    }
+
+    private void answer(Runnable reply) {
+        require(!isAnswered, "a waiter is answered once");
+        isAnswered = true;
+        leavePlaces();
+        all.remove(this);
+        reply.run();
+    }
+
+    private void leavePlaces() {
+        places.forEach(KeyWatch.Place::leave);
+        places.clear();
+    }
+}
