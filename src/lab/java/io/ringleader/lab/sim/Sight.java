@@ -42,6 +42,8 @@ public enum Sight {
     WHOLE_GET("transactions: several keys were read at one moment"),
     WHOLE_QUIET_GETS("transactions: quiet gets were read at one moment"),
     WHOLE_GET_BESIDE_TRANSACTION("transactions: several keys were read at one moment while one changed them"),
+    LOCK_AWAITED("waits: a waiter got what another client had given back"),
+    CHANGE_AWAITED("waits: a watcher learned of a change"),
     RIVAL_REFUSED("locks: a transaction lost against a rival"),
     NAME_SENT_TWICE("locks: two copies of a named transaction succeeded at the same time"),
     RIVAL_COUNTED("locks: a rival moved an amount with decr and incr"),

@@ -33,7 +33,7 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
     private final Departure departure; // notices that a client has left without its replies
     private final EarlierWrites earlierWrites; // writes with noreply on other connections
     private final SlowClient slowClient;
-    private final WaitingTransaction waiting;
+    private final ClientWait waiting;
     private final SoloCommands solo; // commands that run alone, such as flush_all and stats
 
     /** Whether {@link Steps#execute} is running. */

@@ -9,7 +9,7 @@ import java.util.Set;
  * is not allowed, and {@link SoloCommands} refuses it.
  */
 final class OneShotTransactions {
-    final WaitingTransaction waiting;
+    final ClientWait waiting;
 
     private final ClientServices services;
     private final CommandQueue queue;

@@ -1,5 +1,6 @@
 package io.ringleader.lab.sim.check;
 
+import java.util.regex.Matcher;
 import io.ringleader.config.Limits;
 import io.ringleader.config.Schema;
 import io.ringleader.gateway.session.NodeCommands;
@@ -33,6 +34,9 @@ public final class Answers {
     /** These commands wait for disks or for each other, so the command timeout does not apply. */
     private static final Pattern UNTIMED =
             Pattern.compile("stats (digests|cachedump|sizes)|lru_crawler|backup|watch|$");
+
+    /** The time of such a transaction begins at the end of its wait. */
+    private static final Pattern WAIT = Pattern.compile("append ringleader:transaction 0 0 \\d+\r\nwait (\\d{1,5})\r\n");
 
     /** A proxy refuses these commands. */
     private static final Pattern OF_ONE_NODE = Pattern.compile("stats (raft|memory|conns|transactions|ring|detail)");
@@ -249,7 +253,9 @@ public final class Answers {
                                     && cluster.ring().has(node)));
         }
 
-        private void judge(Asked asked, String answer, long waitedMillis) {
+        private void judge(Asked asked, String answer, long totalMillis) {
+            Matcher wait = WAIT.matcher(asked.command);
+            long waitedMillis = totalMillis - (wait.lookingAt() ? Long.parseLong(wait.group(1)) : 0);
             refusals.look();
             int lastLine = answer.startsWith("VA ") ? 0 : answer.lastIndexOf('\n') + 1;
             String error = answer.startsWith(ERROR, lastLine) ? answer.substring(lastLine + ERROR.length()) : "";

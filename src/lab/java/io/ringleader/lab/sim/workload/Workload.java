@@ -88,6 +88,11 @@ public enum Workload {
                             new OwnKeys(scene, random, coverage, mix.earlyMillis(), answers::hasRefusedWritesSince);
                     });
         }
+        if (kinds.contains(LOCKS)) {
+            WaitTimes times = new WaitTimes(scene, load);
+            all.add(new LockWaits(cluster, random, coverage, times));
+            all.add(new FlagWaits(cluster, random, coverage, times));
+        }
         return all;
     }
 

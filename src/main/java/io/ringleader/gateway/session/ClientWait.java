@@ -16,7 +16,7 @@ import io.ringleader.memcached.TransactionText;
  * could take a lock. The transaction and the commands behind it count in the budget of the {@link Waiters}, because in the budget
  * for commands they would delay other connections.
  */
-final class WaitingTransaction {
+final class ClientWait {
     private static final byte[] NOREPLY =
             "CLIENT_ERROR a transaction with wait or changed needs its reply; send it without noreply\r\n"
                     .getBytes(US_ASCII);
@@ -36,7 +36,7 @@ final class WaitingTransaction {
     /** Null unless the wait is still to be ended. */
     private Waiter waiter;
 
-    WaitingTransaction(SessionParts parts) {
+    ClientWait(SessionParts parts) {
         this.parts = parts;
         waiters = parts.services.transactions().waiters;
     }

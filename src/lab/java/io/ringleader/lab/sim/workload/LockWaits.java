@@ -1,0 +1,155 @@
+package io.ringleader.lab.sim.workload;
+
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Draws;
+import io.ringleader.lab.sim.Sight;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.TextClient;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/**
+ * Clients that wait for a lock, for tickets of a semaphore, or for both, and give them back. No two clients may hold the lock, and
+ * the clients may never hold more tickets than exist. After an error, a client repeats its named request until it succeeds. A
+ * client that has only got {@code NOT_STORED} goes away, so a lock that it had taken nevertheless would remain at the end.
+ */
+final class LockWaits extends PausingClients<SimCluster> {
+    private static final int CLIENTS = 5;
+    private static final int TICKETS = 3;
+    private static final String LOCK = "awaited-lock";
+    private static final String SEMAPHORE = "awaited-tickets";
+    private static final int HOLD_MAX_MILLIS = 120;
+    private static final int LEAVES_ONE_IN = 8;
+
+    private final Coverage coverage;
+    private final WaitTimes times;
+    private int lastName;
+
+    // What clients hold for certain: from the answer STORED until they send the release
+    private int heldLocks;
+    private int heldTickets;
+
+    /** How many clients may hold something. A first request that still waits does not count. */
+    private int possibleHolders;
+
+    private long freeSinceMillis;
+
+    LockWaits(SimCluster cluster, Random random, Coverage coverage, WaitTimes times) {
+        super(cluster, random, CLIENTS);
+        this.coverage = coverage;
+        this.times = times;
+        pauseMaxMillis = 300;
+    }
+
+    @Override
+    public void prepare() {
+        TextClient client = cluster.client(cluster.anyNode(random));
+        String answer = client.ask(TextClient.set(SEMAPHORE, 0, Integer.toString(TICKETS)));
+        if (!answer.equals("STORED")) {
+            throw cluster.failure("The semaphore cannot be created: " + answer);
+        }
+        client.close();
+    }
+
+    @Override
+    void begin(int client) {
+        new Turn(client).acquire();
+    }
+
+    private final class Turn {
+        final int client;
+        final int name = ++lastName;
+        final int locks = random.nextInt(2);
+        final int tickets = locks == 1 && random.nextBoolean() ? 0 : 1 + random.nextInt(TICKETS);
+        boolean mayHold;
+
+        Turn(int client) {
+            this.client = client;
+        }
+
+        void acquire() {
+            int millis = Draws.pick(random, 0, 1, 30, 300, 2_000, 2_000);
+            String request = TextClient.transaction("wait " + millis + "\r\nonce take" + name + " 0\r\n"
+                    + (locks == 0 ? "" : TextClient.store("add", LOCK, 0, "by" + name) + "\r\n")
+                    + (tickets == 0 ? "" : "decr " + SEMAPHORE + " " + tickets + "\r\n"));
+            long sentMillis = cluster.nowMillis();
+            TextClient connection = connected(client);
+            Consumer<String> then = answer -> onAnswer(answer, sentMillis);
+            if (random.nextInt(LEAVES_ONE_IN) != 0) {
+                connection.send(request, then);
+            } else if (random.nextBoolean()) {
+                connection.sendWithin(random.nextInt(600), request, then);
+            } else {
+                connection.send(request, answer -> {
+                    reconnect(client, cluster.anyServer(random));
+                    then.accept(answer);
+                });
+                cluster.world().after(random.nextInt(50), () -> connection.sendOnly("quit\r\n"));
+            }
+        }
+
+        private void onAnswer(String answer, long sentMillis) {
+            long sinceMillis = Math.max(sentMillis, freeSinceMillis);
+            // During a trouble, another client may have got the lock without an answer so far.
+            if (possibleHolders == 0 && times.isCalmSince(sinceMillis)) {
+                times.requireInTime(servers[client], sinceMillis, "take" + name + " gets " + answer);
+            }
+            if (!mayHold && answer.equals("NOT_STORED")) {
+                rest(client);
+                return;
+            }
+            possibleHolders += mayHold ? 0 : 1;
+            mayHold = true;
+            if (answer.equals("STORED")) {
+                hold(sentMillis);
+            } else {
+                afterPause(this::acquire);
+            }
+        }
+
+        private void hold(long sentMillis) {
+            heldLocks += locks;
+            heldTickets += tickets;
+            if (heldLocks > 1 || heldTickets > TICKETS) {
+                throw cluster.failure("With take" + name + ", waiters hold " + heldLocks + " locks and " + heldTickets
+                        + " of " + TICKETS + " tickets");
+            }
+            if (freeSinceMillis > sentMillis) {
+                coverage.saw(Sight.LOCK_AWAITED);
+            }
+            cluster.world().after(random.nextInt(HOLD_MAX_MILLIS), () -> {
+                heldLocks -= locks;
+                heldTickets -= tickets;
+                release();
+            });
+        }
+
+        private void release() {
+            String request = TextClient.transaction("once give" + name + " 0\r\n"
+                    + (locks == 0 ? "" : "delete " + LOCK + "\r\n")
+                    + (tickets == 0 ? "" : "incr " + SEMAPHORE + " " + tickets + "\r\n"));
+            connected(client).send(request, answer -> {
+                if (answer.equals("STORED")) {
+                    possibleHolders--;
+                    freeSinceMillis = cluster.nowMillis();
+                    rest(client);
+                } else {
+                    reconnect(client, cluster.anyServer(random));
+                    afterPause(this::release);
+                }
+            });
+        }
+    }
+
+    @Override
+    public void verify(int node) {
+        TextClient client = cluster.reader(node);
+        String holder = client.value(LOCK);
+        String tickets = client.value(SEMAPHORE);
+        if (holder != null || !Integer.toString(TICKETS).equals(tickets)) {
+            throw cluster.failure("All waiters have given back what they got, but the lock is " + holder + ", and "
+                    + tickets + " of " + TICKETS + " tickets are left");
+        }
+        client.close();
+    }
+}
