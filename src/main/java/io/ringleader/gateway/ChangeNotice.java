@@ -14,7 +14,7 @@ public record ChangeNotice(int gateway, long keyHash, long rivalsLead) {
     public static final int VERSION = 16;
 
     /** No request has this id. */
-    private static final long ID = Long.MAX_VALUE - 1;
+    static final long ID = Long.MAX_VALUE - 1;
 
     private static final int BYTES = Integer.BYTES + 2 * Long.BYTES;
 

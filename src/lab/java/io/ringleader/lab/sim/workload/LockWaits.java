@@ -103,7 +103,7 @@ final class LockWaits extends PausingClients<SimCluster> {
             if (answer.equals("STORED")) {
                 hold(sentMillis);
             } else {
-                afterPause(this::acquire);
+                retry(this::acquire);
             }
         }
 
@@ -134,10 +134,15 @@ final class LockWaits extends PausingClients<SimCluster> {
                     freeSinceMillis = cluster.nowMillis();
                     rest(client);
                 } else {
-                    reconnect(client, cluster.anyServer(random));
-                    afterPause(this::release);
+                    retry(this::release);
                 }
             });
+        }
+
+        /** Some runs leave no room for the key locks of proxies, so a client also tries the nodes. */
+        private void retry(Runnable request) {
+            reconnect(client, random.nextBoolean() ? cluster.anyNode(random) : cluster.anyServer(random));
+            afterPause(request);
         }
     }
 
