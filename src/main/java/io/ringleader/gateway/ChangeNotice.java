@@ -20,7 +20,8 @@ public record ChangeNotice(int gateway, long keyHash, long rivalsLead) {
 
     /** Returns a result that answers no request, but carries this notice. So a notice takes the same ways as results do. */
     public BatchResult toResult() {
-        ByteBuffer bytes = ByteBuffer.allocate(BYTES).putInt(gateway).putLong(keyHash).putLong(rivalsLead);
+        ByteBuffer bytes =
+                ByteBuffer.allocate(BYTES).putInt(gateway).putLong(keyHash).putLong(rivalsLead);
         return BatchResult.ok(ID, 0, bytes.array());
     }
 

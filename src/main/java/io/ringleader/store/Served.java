@@ -1,7 +1,5 @@
 package io.ringleader.store;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandReader;
 import io.ringleader.store.command.Result;
@@ -9,6 +7,8 @@ import io.ringleader.store.execute.GeneralExecutor;
 import io.ringleader.store.execute.ResultWriter;
 import io.ringleader.store.item.Item;
 import io.ringleader.store.transaction.LastChanges;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 
 /** What a store has done with one batch of reads. It no longer changes after the store has returned it. */

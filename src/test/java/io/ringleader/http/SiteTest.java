@@ -113,6 +113,14 @@ class SiteTest {
     }
 
     @Test
+    void waitersAreCounted() {
+        cluster.client(1).send(TextClient.transaction("wait 60000\r\nchanged flag 0"), answer -> {});
+        cluster.runMillis(100);
+
+        assertThat(metric(1, "ringleader_waiters")).isEqualTo(1);
+    }
+
+    @Test
     void cancelledWritesAreCounted() {
         cluster.isolate(1);
         TextClient client = cluster.clientHost().unjudgedClient(1);

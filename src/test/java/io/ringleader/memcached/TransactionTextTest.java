@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TransactionTextTest {
     private static final long NOW_MILLIS = 1_700_000_000_500L;
@@ -42,6 +44,34 @@ class TransactionTextTest {
             part.writeTo(out);
         }
         return out.toByteArray();
+    }
+
+    @Test
+    void aWaitMayStandInAnyLineAndBelongsToOneTransaction() {
+        assertThat(read("delete a\r\nwait 60000")).isEmpty();
+        assertThat(text.waiting().orElseThrow().millis()).isEqualTo(60_000);
+        assertThat(read("delete a")).isEmpty();
+        assertThat(text.waiting()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "wait 60001;delete a | 1: send wait <milliseconds>, from 0 to 60000",
+                "wait -1;delete a | 1: send wait <milliseconds>, from 0 to 60000",
+                "wait 18446744073709551615;delete a | 1: send wait <milliseconds>, from 0 to 60000",
+                "wait 5s;delete a | 1: send wait <milliseconds>, from 0 to 60000",
+                "wait;delete a | 1: send wait <milliseconds>, from 0 to 60000",
+                "wait 1;wait 1 | 2: it has a wait already",
+                "wait 1 | 1: wait needs another command, such as add or changed",
+                "changed a | 1: send changed <key> <cas id>, with 0 for a missing key",
+                "changed a 0;changed b 0 | 2: changed allows no other command but wait",
+                "changed a 0;delete b | 2: changed allows no other command but wait",
+                "once n 9;changed a 0 | 2: changed allows no other command but wait"
+            })
+    void aWrongWaitIsExplained(String lines, String error) {
+        assertThat(read(lines.replace(";", "\r\n"))).isEqualTo("transaction line " + error);
     }
 
     @Test

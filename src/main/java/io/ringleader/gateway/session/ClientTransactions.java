@@ -1,6 +1,5 @@
 package io.ringleader.gateway.session;
 
-import io.ringleader.gateway.transaction.Waiters;
 import static io.ringleader.invariant.Invariant.expect;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -11,6 +10,7 @@ import io.ringleader.gateway.routing.Router;
 import io.ringleader.gateway.transaction.Coordinator;
 import io.ringleader.gateway.transaction.TransactionHolds;
 import io.ringleader.gateway.transaction.TransactionPlan;
+import io.ringleader.gateway.transaction.Waiters;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;

@@ -98,7 +98,8 @@ final class ClientWait {
     }
 
     private boolean isPresent() {
-        return !parts.services.stops().closeIfStopped(parts.services.clock().monotonicNanos()) && parts.client.isHeard();
+        return !parts.services.stops().closeIfStopped(parts.services.clock().monotonicNanos())
+                && parts.client.isHeard();
     }
 
     /** Called after each event of the session. Returns whether it has ended the wait, so that a reply may be ready. */

@@ -1,6 +1,5 @@
 package io.ringleader.gateway.transaction;
 
-import java.util.function.BooleanSupplier;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.mark.Marks;
@@ -10,6 +9,7 @@ import io.ringleader.store.command.Vote;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * A transaction that waits until its conditions hold. It watches one key whose condition fails, and makes an

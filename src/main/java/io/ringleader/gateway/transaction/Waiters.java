@@ -32,7 +32,8 @@ public final class Waiters {
 
     /** Keys are ordered by their hashes first, because a notice has only the hash. */
     private record Key(long hash, byte[] bytes) {
-        static final Comparator<Key> ORDER = Comparator.comparingLong(Key::hash).thenComparing(Key::bytes, Arrays::compare);
+        static final Comparator<Key> ORDER =
+                Comparator.comparingLong(Key::hash).thenComparing(Key::bytes, Arrays::compare);
     }
 
     public final Budget budget;

@@ -110,7 +110,8 @@ public final class Watches {
             List<Watch> watches = byKey.computeIfAbsent(read.keyHash(), any -> new ArrayList<>(1));
             drop(watches, other -> other.gateway == watch.gateway);
             watches.add(watch);
-            long most = watches.stream().mapToLong(each -> each.missedChances).max().orElseThrow();
+            long most =
+                    watches.stream().mapToLong(each -> each.missedChances).max().orElseThrow();
             if (most > watch.missedChances) {
                 send(watch, read.keyHash(), most - watch.missedChances);
             }

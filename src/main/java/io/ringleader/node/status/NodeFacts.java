@@ -133,7 +133,12 @@ public record NodeFacts(
      * @param lockedMillis for how long transactions locked keys in replicas of this node, summed over all transactions
      */
     public record Transactions(
-            Map<String, Long> outcomes, long underWay, long waiters, long conflicts, long lockedKeys, long lockedMillis) {}
+            Map<String, Long> outcomes,
+            long underWay,
+            long waiters,
+            long conflicts,
+            long lockedKeys,
+            long lockedMillis) {}
 
     /**
      * The partitions that this node leads and whose replicas are not yet on the nodes that the ring assigns to them.

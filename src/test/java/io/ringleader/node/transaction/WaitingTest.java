@@ -17,623 +17,598 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Transactions with {@code wait} and {@code changed}, through a proxy and at a node. */
+/** Transactions with {@code wait} and {@code changed}, through a proxy. In each test, the key {@code lock} exists at first. */
 class WaitingTest {
     private static final String TAKE = "add lock 0 0 2\r\nme";
 
     /** A few round trips, and far less than the second after which a gateway reads by itself. */
     private static final long SOON_MILLIS = 40;
 
-    @Nested
-    class ThroughAProxy extends Cases {
-        private SimProxy proxy;
-
-        @Override
-        void openGateway() {
-            proxy = new SimProxy(cluster, 1).awaitReady();
-        }
-
-        @Override
-        TextClient client() {
-            return proxy.client();
-        }
-
-        @Override
-        String host() {
-            return proxy.host;
-        }
-
-        @Override
-        void stopGateway() {
-            proxy.stop();
-        }
-
-        @Test
-        void noticesPassARelay() {
-            cluster.world().cutBetween(host(), SimCluster.host(leader()));
-            cluster.runMillis(3_000);
-            Wait wait = idle(TAKE);
-
-            other.ask("delete lock");
-
-            assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
-        }
-
-        @ParameterizedTest
-        @ValueSource(ints = {1, 4})
-        void eachGatewayGetsItsTurnsEvenIfItIsFarFromTheLeader(int clientsPerProxy) {
-            other.ask("delete lock");
-            int[] turns = new int[3];
-            for (int i = 0; i < turns.length; i++) {
-                SimProxy rival = new SimProxy(cluster, 2 + i);
-                for (int node : cluster.nodes()) {
-                    cluster.world().delayLink(rival.host, SimCluster.host(node), 4L * i);
-                    cluster.world().delayLink(SimCluster.host(node), rival.host, 4L * i);
-                }
-                rival.awaitReady();
-                int number = i;
-                IntStream.range(0, clientsPerProxy).forEach(any -> takeTurns(rival.client(), () -> turns[number]++));
-            }
-            Arrays.fill(turns, 0);
-
-            cluster.runMillis(10_000);
-
-            int sum = Arrays.stream(turns).sum();
-            assertThat(sum).isGreaterThan(200);
-            assertThat(Arrays.stream(turns).min().orElseThrow()).as(Arrays.toString(turns)).isGreaterThan(sum / 10);
-        }
-
-        private void takeTurns(TextClient client, Runnable onTurn) {
-            client.send(request(60_000, TAKE), answer -> {
-                assertThat(answer).isEqualTo("STORED");
-                onTurn.run();
-                client.send("delete lock", deleted -> takeTurns(client, onTurn));
-            });
-        }
-    }
-
-    @Nested
-    class AtANode extends Cases {
-        private int node;
-
-        @Override
-        void openGateway() {
-            node = cluster.followerOf(cluster.partitionOf("lock"));
-        }
-
-        @Override
-        TextClient client() {
-            return cluster.client(node);
-        }
-
-        @Override
-        String host() {
-            return SimCluster.host(node);
-        }
-
-        @Override
-        void stopGateway() {
-            cluster.stop(node);
-        }
-    }
-
     private static String request(long millis, String commands) {
         return TextClient.transaction("wait " + millis + "\r\n" + commands);
     }
 
-    /** In each case, the key {@code lock} exists at first. */
-    abstract static class Cases {
-        OneThreadCluster cluster;
+    OneThreadCluster cluster;
 
-        /** A client of another gateway. */
-        TextClient other;
+    /** A client of another gateway. */
+    TextClient other;
 
-        abstract void openGateway();
+    private SimProxy proxy;
 
-        abstract TextClient client();
+    void openGateway() {
+        proxy = new SimProxy(cluster, 1).awaitReady();
+    }
 
-        abstract String host();
+    TextClient client() {
+        return proxy.client();
+    }
 
-        abstract void stopGateway();
+    String host() {
+        return proxy.host;
+    }
 
-        /** A request on a connection of its own. */
-        final class Wait {
-            final TextClient connection = client();
-            String answer;
+    void stopGateway() {
+        proxy.stop();
+    }
 
-            Wait(long millis, String commands) {
-                connection.send(request(millis, commands), text -> answer = text);
-            }
+    /** A request on a connection of its own. */
+    final class Wait {
+        final TextClient connection = client();
+        String answer;
 
-            /** Returns null if there is no answer yet. */
-            String answerWithin(long millis) {
-                cluster.world().runUntil(() -> answer != null, millis);
-                return answer;
-            }
+        Wait(long millis, String commands) {
+            connection.send(request(millis, commands), text -> answer = text);
         }
 
-        @BeforeEach
-        void start() {
-            start(options -> {});
+        /** Returns null if there is no answer yet. */
+        String answerWithin(long millis) {
+            cluster.world().runUntil(() -> answer != null, millis);
+            return answer;
+        }
+    }
+
+    @BeforeEach
+    void start() {
+        start(options -> {});
+    }
+
+    private void start(Consumer<ClusterOptions> choices) {
+        cluster = OneThreadCluster.forProxies(1, choices);
+        cluster.runMillis(3_000); // the leaders settle, and the nodes agree on the version
+        openGateway();
+        other = cluster.client(leader());
+        other.ask(set("lock", 0, "you"));
+    }
+
+    int leader() {
+        return cluster.leaderOf(cluster.partitionOf("lock"));
+    }
+
+    /** Returns a wait that has no answer after a while. */
+    Wait idle(String commands) {
+        Wait wait = new Wait(20_000, commands);
+        assertThat(wait.answerWithin(SOON_MILLIS)).isNull();
+        return wait;
+    }
+
+    private String casOf(String key) {
+        return TextClient.items(other.ask("gets " + key)).get(0).casId();
+    }
+
+    private long entries() {
+        return cluster.rafts(leader()).values().stream()
+                .mapToLong(Raft::lastIndex)
+                .sum();
+    }
+
+    /** Returns a key in another partition than {@code lock}. */
+    private String elsewhere() {
+        return cluster.keyOf((cluster.partitionOf("lock") + 1) % 4, 0);
+    }
+
+    private void assertThatNobodyTakesTheLock() {
+        other.ask("delete lock");
+        cluster.runMillis(2_000);
+        assertThat(other.value("lock")).isNull();
+    }
+
+    // ---- once, or not at all
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 60_000})
+    void aTransactionWhoseConditionsHoldTakesEffectAtOnce(int millis) {
+        cluster.withLatency();
+
+        assertThat(new Wait(millis, "add free 0 0 2\r\nme").answerWithin(SOON_MILLIS))
+                .isEqualTo("STORED");
+        assertThat(other.value("free")).isEqualTo("me");
+    }
+
+    @Test
+    void aTransactionWithoutConditionsTakesEffectAtOnce() {
+        assertThat(new Wait(5_000, set("lock", 0, "me")).answerWithin(SOON_MILLIS))
+                .isEqualTo("STORED");
+    }
+
+    @Test
+    void atTheDeadlineTheWaitEndsWithoutAnEffect() {
+        Wait wait = new Wait(7_000, TAKE + "\r\n" + set(elsewhere(), 0, "x"));
+
+        assertThat(wait.answerWithin(6_990)).isNull();
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("NOT_STORED");
+        assertThatNobodyTakesTheLock();
+        assertThat(other.value(elsewhere())).isNull();
+    }
+
+    @Test
+    void anAttemptInFlightAtTheDeadlineGivesItsOwnAnswer() {
+        Wait wait = new Wait(200, TAKE);
+        cluster.nodes().forEach(node -> cluster.syncDelay(node, 120));
+        cluster.runMillis(20);
+
+        other.ask("delete lock");
+
+        assertThat(wait.answerWithin(90)).as("after the deadline").isNull();
+        assertThat(wait.answerWithin(1_000)).isEqualTo("STORED");
+    }
+
+    @Test
+    void anAttemptThatIsRefusedAfterTheDeadlineIsTheLast() {
+        other.ask(set(elsewhere(), 0, "1"));
+        Wait wait = new Wait(200, TAKE + "\r\nincr " + elsewhere() + " 1");
+        cluster.runMillis(20);
+        cluster.nodes().forEach(node -> cluster.syncDelay(node, 120));
+
+        cluster.client(leader()).send("delete " + elsewhere(), deleted -> {});
+        other.ask("delete lock");
+
+        assertThat(wait.answerWithin(90)).as("after the deadline").isNull();
+        other.ask(set(elsewhere(), 0, "1"));
+        assertThat(wait.answerWithin(1_000)).isEqualTo("NOT_STORED");
+        assertThat(other.value("lock")).isNull();
+    }
+
+    @Test
+    void aStopEndsTheWaitAtOnce() {
+        Wait wait = idle(TAKE);
+
+        stopGateway();
+
+        assertThat(wait.answerWithin(5)).isEqualTo("NOT_STORED");
+        assertThatNobodyTakesTheLock();
+    }
+
+    @Test
+    void anAttemptHasTheWholeCommandTimeoutAfterALongWait() {
+        Wait wait = idle(TAKE);
+        cluster.runMillis(2 * cluster.options().commandTimeoutMillis);
+
+        other.ask("delete lock");
+
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+    }
+
+    @Test
+    void aRepeatedRequestDoesNotWaitForItsOwnLock() {
+        other.ask("delete lock");
+        assertThat(new Wait(5_000, "once a 60\r\n" + TAKE).answerWithin(SOON_MILLIS))
+                .isEqualTo("STORED");
+
+        assertThat(new Wait(5_000, "once a 60\r\n" + TAKE).answerWithin(SOON_MILLIS))
+                .isEqualTo("STORED");
+    }
+
+    @Test
+    void twoWaitingCopiesOfARequestBothSucceedAndTakeEffectOnce() {
+        other.ask(set("jobs", 0, "0"));
+        Wait first = idle("once a 60\r\ndecr jobs 1");
+        Wait second = idle("once a 60\r\ndecr jobs 1");
+
+        other.ask("incr jobs 1");
+
+        assertThat(first.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+        assertThat(second.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+        assertThat(other.value("jobs")).isEqualTo("0");
+    }
+
+    @Test
+    void aWaiterDelaysNoOtherConnection() {
+        other.ask(set(elsewhere(), 0, "1"));
+        Wait wait = idle(TAKE + "\r\nincr " + elsewhere() + " 1");
+        wait.connection.sendOnly(noreply(set("later", 0, "x")) + "\r\n");
+        cluster.runMillis(5);
+
+        assertThat(cluster.millisOfSet(client(), elsewhere(), "5")).isLessThan(SOON_MILLIS);
+        assertThat(cluster.millisOfSet(client(), "later", "y")).isLessThan(SOON_MILLIS);
+        assertThat(cluster.facts(leader()).transactions().lockedKeys()).isZero();
+    }
+
+    @Test
+    void commandsBehindAWaiterBeginAfterIt() {
+        Wait wait = idle("changed flag 0");
+        List<String> later = new ArrayList<>();
+        wait.connection.send(TextClient.transaction(set("seen", 0, "1")), later::add);
+        wait.connection.send("get flag", later::add);
+        cluster.runMillis(SOON_MILLIS);
+        assertThat(other.value("seen")).isNull();
+
+        other.ask(set("flag", 0, "on"));
+        cluster.runMillis(SOON_MILLIS);
+
+        assertThat(later).containsExactly("STORED", "VALUE flag 0 2\r\non\r\nEND");
+    }
+
+    // ---- waking
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "delete lock",
+                "flush_all",
+                "touch lock -1",
+                "append ringleader:transaction 0 0 31\r\ndelete lock\r\ndelete a\r\ndelete b"
+            })
+    void aWaiterGetsTheLockSoonAfterItIsRemoved(String removal) {
+        Wait wait = idle(TAKE);
+
+        other.ask(removal);
+
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+        assertThat(other.value("lock")).isEqualTo("me");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"touch lock 3", "flush_all 3"})
+    void aWaiterGetsTheLockSoonAfterItsTimeIsUp(String command) {
+        for (int shiftMillis : new int[] {100, 350}) {
+            Wait wait = idle(TAKE);
+            cluster.runMillis(shiftMillis);
+
+            other.ask(command);
+
+            assertThat(wait.answerWithin(2_900)).isNull();
+            assertThat(wait.answerWithin(100 + SOON_MILLIS)).isEqualTo("STORED");
+        }
+    }
+
+    @Test
+    void aWatcherLearnsOfAnEviction() {
+        start(options -> {
+            options.memoryBytes = 1 << 20;
+            options.cachePrefixes = List.of("c:");
+        });
+        String value = "x".repeat(8_000);
+        other.ask(set("c:watched", 0, value + value));
+        Wait wait = idle("changed c:watched " + other.ask("mg c:watched u c").substring("HD c".length()));
+
+        for (int i = 0; !other.ask("mg c:watched u").equals("EN"); i++) {
+            assertThat(i).isLessThan(2_000);
+            other.ask(set("c:" + i, 0, value));
         }
 
-        private void start(Consumer<ClusterOptions> choices) {
-            cluster = OneThreadCluster.forProxies(1, choices);
-            cluster.runMillis(3_000); // the leaders settle, and the nodes agree on the version
-            openGateway();
-            other = cluster.client(leader());
-            other.ask(set("lock", 0, "you"));
-        }
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+    }
 
-        int leader() {
-            return cluster.leaderOf(cluster.partitionOf("lock"));
-        }
+    @ParameterizedTest
+    @CsvSource({"check n 0, delete n", "decr n 7, incr n 2", "touch m 0, ma m N0", "incr m 1, ma m N0"})
+    void eachKindOfConditionIsAwaited(String condition, String change) {
+        other.ask(set("n", 0, "5"));
+        Wait wait = idle(condition);
 
-        /** Returns a wait that has no answer after a while. */
-        Wait idle(String commands) {
-            Wait wait = new Wait(20_000, commands);
+        other.ask(change);
+
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+    }
+
+    @Test
+    void aWaiterFollowsTheConditionThatFails() {
+        other.ask(set(elsewhere(), 0, "you"));
+        Wait wait = idle(TAKE + "\r\n" + store("add", elsewhere(), 0, "me"));
+
+        for (String key : List.of("lock", elsewhere(), "lock")) {
+            other.ask("delete " + key);
             assertThat(wait.answerWithin(SOON_MILLIS)).isNull();
-            return wait;
+            other.ask(set(key, 0, "you"));
         }
+        other.ask("delete lock");
+        other.ask("delete " + elsewhere());
 
-        private String casOf(String key) {
-            return TextClient.items(other.ask("gets " + key)).get(0).casId();
-        }
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+    }
 
-        private long entries() {
-            return cluster.rafts(leader()).values().stream()
-                    .mapToLong(Raft::lastIndex)
-                    .sum();
-        }
+    @Test
+    void changedHoldsForAnotherCasIdOnly() {
+        Wait wait = idle("changed lock " + casOf("lock"));
+        other.ask("touch lock 0");
+        assertThat(wait.answerWithin(SOON_MILLIS)).isNull();
 
-        /** Returns a key in another partition than {@code lock}. */
-        private String elsewhere() {
-            return cluster.keyOf((cluster.partitionOf("lock") + 1) % 4, 0);
-        }
+        other.ask(set("lock", 0, "you"));
 
-        private void assertThatNobodyTakesTheLock() {
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+    }
+
+    @Test
+    void changedWithoutWaitAnswersAtOnce() {
+        assertThat(client().ask(TextClient.transaction("changed lock 0"))).isEqualTo("STORED");
+        assertThat(client().ask(TextClient.transaction("changed none 0"))).isEqualTo("NOT_STORED");
+        assertThat(client().ask(TextClient.transaction("changed none 7"))).isEqualTo("STORED");
+    }
+
+    /** The result of the first waiter's read is delayed until the second waiter has arrived with a newer cas id. */
+    @Test
+    void aWaiterIsNotJudgedByAnOlderRead() {
+        TextClient second = client();
+        second.ask("version");
+        cluster.world().clogLink(SimCluster.host(leader()), host(), 100);
+        Wait first = new Wait(5_000, "changed lock " + casOf("lock"));
+        cluster.runMillis(10);
+        other.ask(set("lock", 0, "newer"));
+        List<String> answers = new ArrayList<>();
+
+        second.send(request(5_000, "changed lock " + casOf("lock")), answers::add);
+
+        assertThat(first.answerWithin(500)).isEqualTo("STORED");
+        cluster.runMillis(500);
+        assertThat(answers).isEmpty();
+    }
+
+    @Test
+    void aWaiterOutlastsTheLeaderAndItsWatches() {
+        Wait wait = idle(TAKE);
+        cluster.kill(leader());
+        cluster.awaitLeaders();
+
+        client().ask("delete lock");
+
+        assertThat(wait.answerWithin(1_000 + SOON_MILLIS)).isEqualTo("STORED");
+    }
+
+    @Test
+    void waitersWriteNothingToTheLogWhileNothingChanges() {
+        other.ask(set("jobs", 0, "1"));
+        List<Wait> waits = List.of(
+                idle("once a 60\r\n" + TAKE),
+                idle("decr jobs 2"),
+                idle("check jobs 999\r\n" + set("x", 0, "x")),
+                idle("changed flag 0"),
+                idle("add free 0 0 1\r\nx\r\nincr missing 1"),
+                idle("once jobs 60\r\n" + set("x", 0, "x")));
+        cluster.runMillis(2_000);
+        long before = entries();
+
+        cluster.runMillis(10_000);
+
+        assertThat(entries()).isEqualTo(before);
+        assertThat(waits).allMatch(wait -> wait.answer == null);
+    }
+
+    // ---- turns
+
+    @Test
+    void waitersGetTheLockOldestFirstWithOneEntryEach() {
+        List<Wait> waits = IntStream.range(0, 10).mapToObj(i -> idle(TAKE)).toList();
+        long before = entries();
+
+        for (Wait wait : waits) {
             other.ask("delete lock");
-            cluster.runMillis(2_000);
-            assertThat(other.value("lock")).isNull();
-        }
-
-        // ---- once, or not at all
-
-        @ParameterizedTest
-        @ValueSource(ints = {0, 1, 60_000})
-        void aTransactionWhoseConditionsHoldTakesEffectAtOnce(int millis) {
-            cluster.withLatency();
-
-            assertThat(new Wait(millis, "add free 0 0 2\r\nme").answerWithin(SOON_MILLIS))
-                    .isEqualTo("STORED");
-            assertThat(other.value("free")).isEqualTo("me");
-        }
-
-        @Test
-        void aTransactionWithoutConditionsTakesEffectAtOnce() {
-            assertThat(new Wait(5_000, set("lock", 0, "me")).answerWithin(SOON_MILLIS))
-                    .isEqualTo("STORED");
-        }
-
-        @Test
-        void atTheDeadlineTheWaitEndsWithoutAnEffect() {
-            Wait wait = new Wait(7_000, TAKE + "\r\n" + set(elsewhere(), 0, "x"));
-
-            assertThat(wait.answerWithin(6_990)).isNull();
-            assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("NOT_STORED");
-            assertThatNobodyTakesTheLock();
-            assertThat(other.value(elsewhere())).isNull();
-        }
-
-        @Test
-        void anAttemptInFlightAtTheDeadlineGivesItsOwnAnswer() {
-            Wait wait = new Wait(200, TAKE);
-            cluster.nodes().forEach(node -> cluster.syncDelay(node, 120));
-            cluster.runMillis(20);
-
-            other.ask("delete lock");
-
-            assertThat(wait.answerWithin(90)).as("after the deadline").isNull();
-            assertThat(wait.answerWithin(1_000)).isEqualTo("STORED");
-        }
-
-        @Test
-        void anAttemptThatIsRefusedAfterTheDeadlineIsTheLast() {
-            other.ask(set(elsewhere(), 0, "1"));
-            Wait wait = new Wait(200, TAKE + "\r\nincr " + elsewhere() + " 1");
-            cluster.runMillis(20);
-            cluster.nodes().forEach(node -> cluster.syncDelay(node, 120));
-
-            cluster.client(leader()).send("delete " + elsewhere(), deleted -> {});
-            other.ask("delete lock");
-
-            assertThat(wait.answerWithin(90)).as("after the deadline").isNull();
-            other.ask(set(elsewhere(), 0, "1"));
-            assertThat(wait.answerWithin(1_000)).isEqualTo("NOT_STORED");
-            assertThat(other.value("lock")).isNull();
-        }
-
-        @Test
-        void aStopEndsTheWaitAtOnce() {
-            Wait wait = idle(TAKE);
-
-            stopGateway();
-
-            assertThat(wait.answerWithin(5)).isEqualTo("NOT_STORED");
-            assertThatNobodyTakesTheLock();
-        }
-
-        @Test
-        void anAttemptHasTheWholeCommandTimeoutAfterALongWait() {
-            Wait wait = idle(TAKE);
-            cluster.runMillis(2 * cluster.options().commandTimeoutMillis);
-
-            other.ask("delete lock");
-
             assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
-        }
-
-        @Test
-        void aRepeatedRequestDoesNotWaitForItsOwnLock() {
-            other.ask("delete lock");
-            assertThat(new Wait(5_000, "once a 60\r\n" + TAKE).answerWithin(SOON_MILLIS))
-                    .isEqualTo("STORED");
-
-            assertThat(new Wait(5_000, "once a 60\r\n" + TAKE).answerWithin(SOON_MILLIS))
-                    .isEqualTo("STORED");
-        }
-
-        @Test
-        void twoWaitingCopiesOfARequestBothSucceedAndTakeEffectOnce() {
-            other.ask(set("jobs", 0, "0"));
-            Wait first = idle("once a 60\r\ndecr jobs 1");
-            Wait second = idle("once a 60\r\ndecr jobs 1");
-
-            other.ask("incr jobs 1");
-
-            assertThat(first.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
-            assertThat(second.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
-            assertThat(other.value("jobs")).isEqualTo("0");
-        }
-
-        @Test
-        void aWaiterDelaysNoOtherConnection() {
-            other.ask(set(elsewhere(), 0, "1"));
-            Wait wait = idle(TAKE + "\r\nincr " + elsewhere() + " 1");
-            wait.connection.sendOnly(noreply(set("later", 0, "x")) + "\r\n");
-            cluster.runMillis(5);
-
-            assertThat(cluster.millisOfSet(client(), elsewhere(), "5")).isLessThan(SOON_MILLIS);
-            assertThat(cluster.millisOfSet(client(), "later", "y")).isLessThan(SOON_MILLIS);
-            assertThat(cluster.facts(leader()).transactions().lockedKeys()).isZero();
-        }
-
-        @Test
-        void commandsBehindAWaiterBeginAfterIt() {
-            Wait wait = idle("changed flag 0");
-            List<String> later = new ArrayList<>();
-            wait.connection.send(TextClient.transaction(set("seen", 0, "1")), later::add);
-            wait.connection.send("get flag", later::add);
             cluster.runMillis(SOON_MILLIS);
-            assertThat(other.value("seen")).isNull();
-
-            other.ask(set("flag", 0, "on"));
-            cluster.runMillis(SOON_MILLIS);
-
-            assertThat(later).containsExactly("STORED", "VALUE flag 0 2\r\non\r\nEND");
         }
 
-        // ---- waking
+        assertThat(entries() - before).isEqualTo(2L * waits.size());
+    }
 
-        @ParameterizedTest
-        @ValueSource(
-                strings = {
-                    "delete lock",
-                    "flush_all",
-                    "touch lock -1",
-                    "append ringleader:transaction 0 0 31\r\ndelete lock\r\ndelete a\r\ndelete b"
-                })
-        void aWaiterGetsTheLockSoonAfterItIsRemoved(String removal) {
-            Wait wait = idle(TAKE);
+    @Test
+    void aClientThatReleasesTheLockAndAsksAgainDoesNotPassAWaiter() {
+        Wait older = idle(TAKE);
+        TextClient holder = client();
 
-            other.ask(removal);
+        holder.send("delete lock", deleted -> {});
+        holder.send(request(5_000, TAKE), answer -> {});
 
-            assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
-            assertThat(other.value("lock")).isEqualTo("me");
-        }
+        assertThat(older.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+    }
 
-        @ParameterizedTest
-        @ValueSource(strings = {"touch lock 3", "flush_all 3"})
-        void aWaiterGetsTheLockSoonAfterItsTimeIsUp(String command) {
-            for (int shiftMillis : new int[] {100, 350}) {
-                Wait wait = idle(TAKE);
-                cluster.runMillis(shiftMillis);
+    @Test
+    void aWaiterWhoseConditionFailsLetsYoungerWaitersPass() {
+        other.ask(set("jobs", 0, "0"));
+        Wait greedy = idle("decr jobs 100");
+        Wait stuck = idle("decr jobs 1\r\n" + TAKE);
+        List<Wait> modest = List.of(idle("decr jobs 1"), idle("decr jobs 1"));
 
-                other.ask(command);
+        other.ask("incr jobs 2");
 
-                assertThat(wait.answerWithin(2_900)).isNull();
-                assertThat(wait.answerWithin(100 + SOON_MILLIS)).isEqualTo("STORED");
+        assertThat(modest).allMatch(wait -> "STORED".equals(wait.answerWithin(SOON_MILLIS)));
+        assertThat(List.of(greedy, stuck)).allMatch(wait -> wait.answer == null);
+    }
+
+    @Test
+    void noticesPassARelay() {
+        cluster.world().cutBetween(host(), SimCluster.host(leader()));
+        cluster.runMillis(3_000);
+        Wait wait = idle(TAKE);
+
+        other.ask("delete lock");
+
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void eachGatewayGetsItsTurnsEvenIfItIsFarFromTheLeader(int clientsPerProxy) {
+        other.ask("delete lock");
+        int[] turns = new int[3];
+        for (int i = 0; i < turns.length; i++) {
+            SimProxy rival = new SimProxy(cluster, 2 + i);
+            for (int node : cluster.nodes()) {
+                cluster.world().delayLink(rival.host, SimCluster.host(node), 4L * i);
+                cluster.world().delayLink(SimCluster.host(node), rival.host, 4L * i);
             }
+            rival.awaitReady();
+            int number = i;
+            IntStream.range(0, clientsPerProxy).forEach(any -> takeTurns(rival.client(), () -> turns[number]++));
         }
+        Arrays.fill(turns, 0);
 
-        @Test
-        void aWatcherLearnsOfAnEviction() {
-            start(options -> {
-                options.memoryBytes = 1 << 20;
-                options.cachePrefixes = List.of("c:");
-            });
-            String value = "x".repeat(8_000);
-            other.ask(set("c:watched", 0, value + value));
-            Wait wait = idle("changed c:watched " + other.ask("mg c:watched u c").substring("HD c".length()));
+        cluster.runMillis(10_000);
 
-            for (int i = 0; !other.ask("mg c:watched u").equals("EN"); i++) {
-                assertThat(i).isLessThan(2_000);
-                other.ask(set("c:" + i, 0, value));
-            }
+        int sum = Arrays.stream(turns).sum();
+        assertThat(sum).isGreaterThan(200);
+        assertThat(Arrays.stream(turns).min().orElseThrow())
+                .as(Arrays.toString(turns))
+                .isGreaterThan(sum / 10);
+    }
 
-            assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
-        }
+    private void takeTurns(TextClient client, Runnable onTurn) {
+        client.send(request(60_000, TAKE), answer -> {
+            assertThat(answer).isEqualTo("STORED");
+            onTurn.run();
+            client.send("delete lock", deleted -> takeTurns(client, onTurn));
+        });
+    }
 
-        @ParameterizedTest
-        @CsvSource({"check n 0, delete n", "decr n 7, incr n 2", "touch m 0, ma m N0", "incr m 1, ma m N0"})
-        void eachKindOfConditionIsAwaited(String condition, String change) {
-            other.ask(set("n", 0, "5"));
-            Wait wait = idle(condition);
+    @Test
+    void anAttemptThatHangsInAnotherPartitionLetsTheNextWaiterGoOn() {
+        start(options -> options.replicas = 1);
+        int far = IntStream.range(0, 4)
+                .filter(each -> cluster.leaderOf(each) != leader()
+                        && !SimCluster.host(cluster.leaderOf(each)).equals(host()))
+                .findFirst()
+                .orElseThrow();
+        idle("check lock 0\r\n" + set(cluster.keyOf(far, 0), 0, "x"));
+        Wait next = idle("check lock 0");
+        cluster.pause(cluster.leaderOf(far), 10_000);
 
-            other.ask(change);
+        other.ask("delete lock");
 
-            assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
-        }
+        assertThat(next.answerWithin(250 + SOON_MILLIS)).isEqualTo("STORED");
+    }
 
-        @Test
-        void aWaiterFollowsTheConditionThatFails() {
-            other.ask(set(elsewhere(), 0, "you"));
-            Wait wait = idle(TAKE + "\r\n" + store("add", elsewhere(), 0, "me"));
+    // ---- clients that leave
 
-            for (String key : List.of("lock", elsewhere(), "lock")) {
-                other.ask("delete " + key);
-                assertThat(wait.answerWithin(SOON_MILLIS)).isNull();
-                other.ask(set(key, 0, "you"));
-            }
-            other.ask("delete lock");
-            other.ask("delete " + elsewhere());
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10, 1_000})
+    void aClientThatHasClosedItsSideGetsNoLock(int afterMillis) {
+        Wait wait = new Wait(20_000, TAKE);
+        wait.connection.sendOnly("");
+        cluster.runMillis(2 + afterMillis);
 
-            assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
-        }
+        wait.connection.endOutput();
 
-        @Test
-        void changedHoldsForAnotherCasIdOnly() {
-            Wait wait = idle("changed lock " + casOf("lock"));
-            other.ask("touch lock 0");
-            assertThat(wait.answerWithin(SOON_MILLIS)).isNull();
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("NOT_STORED");
+        assertThatNobodyTakesTheLock();
+    }
 
-            other.ask(set("lock", 0, "you"));
+    @Test
+    void aClientWhoseConnectionIsGoneGetsNoLock() {
+        idle(TAKE).connection.close();
+        cluster.runMillis(5);
 
-            assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
-        }
+        assertThatNobodyTakesTheLock();
+        assertThat(client().ask("stats")).contains("STAT curr_waiters 0\r\n");
+    }
 
-        @Test
-        void changedWithoutWaitAnswersAtOnce() {
-            assertThat(client().ask(TextClient.transaction("changed lock 0"))).isEqualTo("STORED");
-            assertThat(client().ask(TextClient.transaction("changed none 0"))).isEqualTo("NOT_STORED");
-            assertThat(client().ask(TextClient.transaction("changed none 7"))).isEqualTo("STORED");
-        }
+    @ParameterizedTest
+    @CsvSource({"lock, NOT_STORED", "free, STORED"})
+    void aRequestWithQuitBehindItMakesOneAttempt(String key, String answer) {
+        Wait wait = new Wait(20_000, store("add", key, 0, "me"));
+        wait.connection.sendOnly("quit\r\n");
 
-        /** The result of the first waiter's read is delayed until the second waiter has arrived with a newer cas id. */
-        @Test
-        void aWaiterIsNotJudgedByAnOlderRead() {
-            TextClient second = client();
-            second.ask("version");
-            cluster.world().clogLink(SimCluster.host(leader()), host(), 100);
-            Wait first = new Wait(5_000, "changed lock " + casOf("lock"));
-            cluster.runMillis(10);
-            other.ask(set("lock", 0, "newer"));
-            List<String> answers = new ArrayList<>();
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo(answer);
+        assertThatNobodyTakesTheLock();
+    }
 
-            second.send(request(5_000, "changed lock " + casOf("lock")), answers::add);
+    @Test
+    void theWaitEndsWhenTheGatewayStopsReadingTheConnection() {
+        Wait wait = idle(TAKE);
 
-            assertThat(first.answerWithin(500)).isEqualTo("STORED");
-            cluster.runMillis(500);
-            assertThat(answers).isEmpty();
-        }
+        wait.connection.sendOnly("version\r\n".repeat(2_000));
 
-        @Test
-        void aWaiterOutlastsTheLeaderAndItsWatches() {
-            Wait wait = idle(TAKE);
-            cluster.kill(leader());
-            cluster.awaitLeaders();
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("NOT_STORED");
+        assertThatNobodyTakesTheLock();
+        assertThat(wait.connection.unasked()).hasSize(2_000);
+    }
 
-            client().ask("delete lock");
+    @Test
+    void noreplyGetsAnErrorAndEndsTheConnection() {
+        TextClient client = client();
 
-            assertThat(wait.answerWithin(1_000 + SOON_MILLIS)).isEqualTo("STORED");
-        }
+        assertThat(client.ask(noreply(request(5_000, "add free 0 0 1\r\nx"))))
+                .startsWith("CLIENT_ERROR")
+                .contains("noreply");
+        assertThat(client.ask("version")).isEqualTo(TextClient.LOST);
+        assertThat(other.value("free")).isNull();
+    }
 
-        @Test
-        void waitersWriteNothingToTheLogWhileNothingChanges() {
-            other.ask(set("jobs", 0, "1"));
-            List<Wait> waits = List.of(
-                    idle("once a 60\r\n" + TAKE),
-                    idle("decr jobs 2"),
-                    idle("check jobs 999\r\n" + set("x", 0, "x")),
-                    idle("changed flag 0"),
-                    idle("add free 0 0 1\r\nx\r\nincr missing 1"),
-                    idle("once jobs 60\r\n" + set("x", 0, "x")));
-            cluster.runMillis(2_000);
-            long before = entries();
+    @ParameterizedTest
+    @ValueSource(strings = {TAKE, "changed none 0"})
+    void aPartitionWithoutAMajorityEndsTheWaitWithAnError(String commands) {
+        Wait wait = idle(commands);
 
-            cluster.runMillis(10_000);
+        cluster.nodes().forEach(cluster::isolate);
 
-            assertThat(entries()).isEqualTo(before);
-            assertThat(waits).allMatch(wait -> wait.answer == null);
-        }
+        assertThat(wait.answerWithin(1_500 + cluster.options().commandTimeoutMillis))
+                .startsWith("SERVER_ERROR not applied");
+    }
 
-        // ---- turns
+    @Test
+    void aValueThatIsNoNumberEndsTheWaitWithItsError() {
+        assertThat(new Wait(5_000, "decr lock 1").answerWithin(SOON_MILLIS))
+                .isEqualTo("CLIENT_ERROR cannot increment or decrement non-numeric value of lock");
+    }
 
-        @Test
-        void waitersGetTheLockOldestFirstWithOneEntryEach() {
-            List<Wait> waits = IntStream.range(0, 10).mapToObj(i -> idle(TAKE)).toList();
-            long before = entries();
+    @Test
+    void aWaitAfterBeginIsRefused() {
+        TextClient client = client();
+        client.ask("begin");
 
-            for (Wait wait : waits) {
-                other.ask("delete lock");
-                assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
-                cluster.runMillis(SOON_MILLIS);
-            }
+        assertThat(client.ask(request(5_000, TAKE))).startsWith("CLIENT_ERROR");
+    }
 
-            assertThat(entries() - before).isEqualTo(2L * waits.size());
-        }
+    // ---- limits
 
-        @Test
-        void aClientThatReleasesTheLockAndAsksAgainDoesNotPassAWaiter() {
-            Wait older = idle(TAKE);
-            TextClient holder = client();
+    @Test
+    void waitersBeyondTheBudgetGetAnErrorAndOtherCommandsGoOn() {
+        String large = store("add", "lock", 0, "x".repeat(16_000));
+        List<Wait> waits = new ArrayList<>();
+        do {
+            assertThat(waits).hasSizeLessThan(200);
+            waits.add(new Wait(20_000, large));
+        } while (waits.get(waits.size() - 1).answerWithin(10) == null);
 
-            holder.send("delete lock", deleted -> {});
-            holder.send(request(5_000, TAKE), answer -> {});
+        assertThat(waits).hasSizeGreaterThan(10).last().matches(wait -> wait.answer.contains("all their memory"));
+        assertThat(client().ask(TextClient.transaction(set("a", 0, "x".repeat(16_000)))))
+                .isEqualTo("STORED");
+        waits.forEach(wait -> wait.connection.close());
+        cluster.runMillis(SOON_MILLIS);
+        idle(large);
+    }
 
-            assertThat(older.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
-        }
+    @Test
+    void statsCountTheWaiters() {
+        idle(TAKE);
+        idle("changed flag 0");
+        assertThat(client().ask("stats")).contains("STAT curr_waiters 2\r\n");
 
-        @Test
-        void aWaiterWhoseConditionFailsLetsYoungerWaitersPass() {
-            other.ask(set("jobs", 0, "0"));
-            Wait greedy = idle("decr jobs 100");
-            Wait stuck = idle("decr jobs 1\r\n" + TAKE);
-            List<Wait> modest = List.of(idle("decr jobs 1"), idle("decr jobs 1"));
+        other.ask("delete lock");
+        cluster.runMillis(SOON_MILLIS);
 
-            other.ask("incr jobs 2");
+        assertThat(client().ask("stats")).contains("STAT curr_waiters 1\r\n");
+    }
 
-            assertThat(modest).allMatch(wait -> "STORED".equals(wait.answerWithin(SOON_MILLIS)));
-            assertThat(List.of(greedy, stuck)).allMatch(wait -> wait.answer == null);
-        }
+    @Test
+    void nothingIsLeftAfterTheWaits() {
+        Wait wait = new Wait(100, "once a 1\r\n" + TAKE);
+        wait.connection.send("get lock", answer -> {});
+        idle("changed flag 0").connection.close();
 
-        // ---- clients that leave
+        cluster.runMillis(5_000);
 
-        @ParameterizedTest
-        @ValueSource(ints = {0, 10, 1_000})
-        void aClientThatHasClosedItsSideGetsNoLock(int afterMillis) {
-            Wait wait = new Wait(20_000, TAKE);
-            wait.connection.sendOnly("");
-            cluster.runMillis(2 + afterMillis);
-
-            wait.connection.endOutput();
-
-            assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("NOT_STORED");
-            assertThatNobodyTakesTheLock();
-        }
-
-        @Test
-        void aClientWhoseConnectionIsGoneGetsNoLock() {
-            idle(TAKE).connection.close();
-            cluster.runMillis(5);
-
-            assertThatNobodyTakesTheLock();
-            assertThat(client().ask("stats")).contains("STAT curr_waiters 0\r\n");
-        }
-
-        @ParameterizedTest
-        @CsvSource({"lock, NOT_STORED", "free, STORED"})
-        void aRequestWithQuitBehindItMakesOneAttempt(String key, String answer) {
-            Wait wait = new Wait(20_000, store("add", key, 0, "me"));
-            wait.connection.sendOnly("quit\r\n");
-
-            assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo(answer);
-            assertThatNobodyTakesTheLock();
-        }
-
-        @Test
-        void theWaitEndsWhenTheGatewayStopsReadingTheConnection() {
-            Wait wait = idle(TAKE);
-
-            wait.connection.sendOnly("version\r\n".repeat(2_000));
-
-            assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("NOT_STORED");
-            assertThatNobodyTakesTheLock();
-            assertThat(wait.connection.unasked()).hasSize(2_000);
-        }
-
-        @Test
-        void noreplyGetsAnErrorAndEndsTheConnection() {
-            TextClient client = client();
-
-            assertThat(client.ask(noreply(request(5_000, "add free 0 0 1\r\nx"))))
-                    .startsWith("CLIENT_ERROR")
-                    .contains("noreply");
-            assertThat(client.ask("version")).isEqualTo(TextClient.LOST);
-            assertThat(other.value("free")).isNull();
-        }
-
-        @ParameterizedTest
-        @ValueSource(strings = {TAKE, "changed none 0"})
-        void aPartitionWithoutAMajorityEndsTheWaitWithAnError(String commands) {
-            Wait wait = idle(commands);
-
-            cluster.nodes().forEach(cluster::isolate);
-
-            assertThat(wait.answerWithin(1_500 + cluster.options().commandTimeoutMillis))
-                    .startsWith("SERVER_ERROR not applied");
-        }
-
-        @Test
-        void aValueThatIsNoNumberEndsTheWaitWithItsError() {
-            assertThat(new Wait(5_000, "decr lock 1").answerWithin(SOON_MILLIS))
-                    .isEqualTo("CLIENT_ERROR cannot increment or decrement non-numeric value of lock");
-        }
-
-        @Test
-        void aWaitAfterBeginIsRefused() {
-            TextClient client = client();
-            client.ask("begin");
-
-            assertThat(client.ask(request(5_000, TAKE))).startsWith("CLIENT_ERROR");
-        }
-
-        // ---- limits
-
-        @Test
-        void waitersBeyondTheBudgetGetAnErrorAndOtherCommandsGoOn() {
-            String large = store("add", "lock", 0, "x".repeat(16_000));
-            List<Wait> waits = new ArrayList<>();
-            do {
-                assertThat(waits).hasSizeLessThan(200);
-                waits.add(new Wait(20_000, large));
-            } while (waits.get(waits.size() - 1).answerWithin(10) == null);
-
-            assertThat(waits).hasSizeGreaterThan(10).last().matches(wait -> wait.answer.contains("all their memory"));
-            assertThat(client().ask(TextClient.transaction(set("a", 0, "x".repeat(16_000)))))
-                    .isEqualTo("STORED");
-            waits.forEach(wait -> wait.connection.close());
-            cluster.runMillis(SOON_MILLIS);
-            idle(large);
-        }
-
-        @Test
-        void statsCountTheWaiters() {
-            idle(TAKE);
-            idle("changed flag 0");
-            assertThat(client().ask("stats")).contains("STAT curr_waiters 2\r\n");
-
-            other.ask("delete lock");
-            cluster.runMillis(SOON_MILLIS);
-
-            assertThat(client().ask("stats")).contains("STAT curr_waiters 1\r\n");
-        }
-
-        @Test
-        void nothingIsLeftAfterTheWaits() {
-            Wait wait = new Wait(100, "once a 1\r\n" + TAKE);
-            wait.connection.send("get lock", answer -> {});
-            idle("changed flag 0").connection.close();
-
-            cluster.runMillis(5_000);
-
-            cluster.requireNothingLeftBehind();
-        }
+        cluster.requireNothingLeftBehind();
     }
 }

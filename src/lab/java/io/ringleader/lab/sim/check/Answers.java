@@ -1,6 +1,5 @@
 package io.ringleader.lab.sim.check;
 
-import java.util.regex.Matcher;
 import io.ringleader.config.Limits;
 import io.ringleader.config.Schema;
 import io.ringleader.gateway.session.NodeCommands;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntConsumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,7 +36,8 @@ public final class Answers {
             Pattern.compile("stats (digests|cachedump|sizes)|lru_crawler|backup|watch|$");
 
     /** The time of such a transaction begins at the end of its wait. */
-    private static final Pattern WAIT = Pattern.compile("append ringleader:transaction 0 0 \\d+\r\nwait (\\d{1,5})\r\n");
+    private static final Pattern WAIT =
+            Pattern.compile("append ringleader:transaction 0 0 \\d+\r\nwait (\\d{1,5})\r\n");
 
     /** A proxy refuses these commands. */
     private static final Pattern OF_ONE_NODE = Pattern.compile("stats (raft|memory|conns|transactions|ring|detail)");

@@ -52,7 +52,11 @@ enum Act {
             .collect(Collectors.joining()))),
     /** Most of these waits last until their deadline. */
     WAIT(crowd -> TextClient.transaction("wait " + pick(crowd.random, 0, 5, 100) + "\r\n"
-            + pick(crowd.random, "changed " + crowd.key() + " 0", "check " + crowd.key() + " 7", crowd.update(crowd.key())))),
+            + pick(
+                    crowd.random,
+                    "changed " + crowd.key() + " 0",
+                    "check " + crowd.key() + " 7",
+                    crowd.update(crowd.key())))),
     CONVERSATION(crowd -> crowd.conversation() + Crowd.THEN + (crowd.oneIn(5) ? "rollback" : "commit")),
     STATS(crowd -> "stats "
             + pick(

@@ -99,7 +99,8 @@ final class FlagWaits extends PausingClients<SimCluster> {
             if (isStopped() || flag != newest || !answer.endsWith("END") || (items.isEmpty() && flag.isRemoved)) {
                 end(watcher);
             } else {
-                known[watcher] = items.isEmpty() ? 0 : Integer.parseInt(items.get(0).value());
+                known[watcher] =
+                        items.isEmpty() ? 0 : Integer.parseInt(items.get(0).value());
                 await(watcher, flag, items.isEmpty() ? "0" : items.get(0).casId());
             }
         });
@@ -110,7 +111,8 @@ final class FlagWaits extends PausingClients<SimCluster> {
         long sentMillis = cluster.nowMillis();
         boolean wasBehind = isBehind(watcher);
         String lines = "wait " + millis + "\r\nchanged " + flag.key + " " + cas;
-        TextClient connection = random.nextInt(4) == 0 ? reconnect(watcher, cluster.anyServer(random)) : connected(watcher);
+        TextClient connection =
+                random.nextInt(4) == 0 ? reconnect(watcher, cluster.anyServer(random)) : connected(watcher);
         connection.send(TextClient.transaction(lines), answer -> {
             String what = flag.key + " = " + known[watcher] + " gets " + answer + " at server " + servers[watcher];
             if (answer.equals("STORED") && known[watcher] == flag.sent && !flag.isDoubtful) {
@@ -138,6 +140,8 @@ final class FlagWaits extends PausingClients<SimCluster> {
     @Override
     public void stop() {
         super.stop();
-        IntStream.range(0, CLIENTS).filter(watcher -> flags[watcher] != null).forEach(watcher -> clients[watcher].close());
+        IntStream.range(0, CLIENTS)
+                .filter(watcher -> flags[watcher] != null)
+                .forEach(watcher -> clients[watcher].close());
     }
 }

@@ -30,8 +30,8 @@ record WaitTimes(Scene scene, Answers.Load load) {
     void requireInTime(int server, long sinceMillis, String what) {
         SimCluster cluster = scene.cluster();
         long millis = cluster.nowMillis() - sinceMillis;
-        boolean isExcused = scene.harmAt(server, sinceMillis - UNREST_MILLIS).stream()
-                .anyMatch(each -> each.is(Fault.Trait.LATE));
+        boolean isExcused =
+                scene.harmAt(server, sinceMillis - UNREST_MILLIS).stream().anyMatch(each -> each.is(Fault.Trait.LATE));
         if (millis > answerMaxMillis() && !isExcused) {
             throw cluster.failure(FailureKind.LIVENESS, "A waiter misses its condition for " + millis + " ms: " + what);
         }
