@@ -192,6 +192,7 @@ class ArchitectureTest {
             "gateway.BatchCut",
             "gateway.BatchRequest",
             "gateway.BatchResult",
+            "gateway.ChangeNotice",
             "gateway.Durations",
             "gateway.Fields",
             "gateway.GatewayLimits",

@@ -33,7 +33,6 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
     private final Departure departure; // notices that a client has left without its replies
     private final EarlierWrites earlierWrites; // writes with noreply on other connections
     private final SlowClient slowClient;
-    private final ClientWait waiting;
     private final SoloCommands solo; // commands that run alone, such as flush_all and stats
 
     /** Whether {@link Steps#execute} is running. */
@@ -51,7 +50,6 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
         earlierWrites = parts.earlierWrites;
         cancellation = parts.cancellation;
         deadline = parts.deadline;
-        waiting = parts.waiting;
         departure = new Departure(services, parts.queue, cancellation);
         solo = new SoloCommands(parts, transaction, queries);
         backpressure = new ClientBackpressure(parts, refusals, login, departure);
@@ -101,7 +99,7 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
      */
     private void proceed() {
         if (!client.isOpen()) {
-            waiting.endIfUnheard();
+            steps.endWaitIfUnheard();
             backpressure.releaseAfterLastResult();
         } else if (!isExecuting && !client.isBeingParsed()) {
             isExecuting = true;
@@ -185,7 +183,7 @@ public final class ClientSession implements OpenSession, ConnectionHandler {
     public void onClosed(String reason) {
         departure.onEnd();
         client.onClosed();
-        waiting.endIfUnheard();
+        steps.endWaitIfUnheard();
         backpressure.onClosed();
         services.sessions().remove(this);
         services.admission().leave(this);

@@ -24,7 +24,13 @@ final class ClientWait {
     private static final Failure NO_ROOM =
             Failure.notApplied("busy, the waiting transactions take all their memory; try again later");
 
-    private final SessionParts parts;
+    private final ClientServices services;
+    private final NodeQueries queries;
+    private final ClientConnection client;
+    private final CommandQueue queue;
+    private final CurrentStep step;
+    private final Outcomes outcomes;
+    private final Cancellation cancellation;
     private final Waiters waiters;
 
     /** Null while this session has nothing in the budget. */
@@ -37,27 +43,33 @@ final class ClientWait {
     private Waiter waiter;
 
     ClientWait(SessionParts parts) {
-        this.parts = parts;
-        waiters = parts.services.transactions().waiters;
+        services = parts.services;
+        queries = parts.queries;
+        client = parts.client;
+        queue = parts.queue;
+        step = parts.step;
+        outcomes = parts.outcomes;
+        cancellation = parts.cancellation;
+        waiters = services.transactions().waiters;
     }
 
     /** Begins a transaction that has no mistake, and that the current step has just added. */
     void begin(ClientTransactions.Parsed request, long number) {
-        parts.step.stopGrowing();
-        if (!parts.queue.get(number).reply.reportsFailures()) {
-            parts.step.together.release(request.keyHashes());
+        step.stopGrowing();
+        if (!queue.get(number).reply.reportsFailures()) {
+            step.together.release(request.keyHashes());
             refuseNoreply(number);
             return;
         }
-        parts.step.onTransactionSent();
-        parts.services.stats().addWaiters(1);
+        step.onTransactionSent();
+        services.stats().addWaiters(1);
         Runnable onEnd = () -> {
-            parts.step.onTransactionEnded(request.keyHashes());
-            parts.services.stats().addWaiters(-1);
+            step.onTransactionEnded(request.keyHashes());
+            services.stats().addWaiters(-1);
         };
-        await(request, number, ClientTransactions.outcomeFor(parts.outcomes.handlerOf(number, onEnd), mistake -> {
+        await(request, number, ClientTransactions.outcomeFor(outcomes.handlerOf(number, onEnd), mistake -> {
             onEnd.run();
-            parts.outcomes.setMistake(number, mistake);
+            outcomes.setMistake(number, mistake);
         }));
     }
 
@@ -70,19 +82,19 @@ final class ClientWait {
             return;
         }
         claimedUntil = Math.max(claimedUntil, number + 1);
-        release(parts.queue.get(number));
-        waiters.useVersion(parts.queries.clusterVersion());
-        Waiter.Client client = new Waiter.Client(outcome, this::isPresent);
+        release(queue.get(number));
+        waiters.useVersion(queries.clusterVersion());
+        Waiter.Client receiver = new Waiter.Client(outcome, this::isPresent);
         waiter = wait.changedKey() == null
-                ? waiters.awaitConditions(request.plan(), wait.millis(), client)
-                : waiters.awaitChange(wait.changedKey(), wait.cas(), wait.millis(), client);
+                ? waiters.awaitConditions(request.plan(), wait.millis(), receiver)
+                : waiters.awaitChange(wait.changedKey(), wait.cas(), wait.millis(), receiver);
     }
 
     /** Returns how much of the claim is for the commands behind this one, which an earlier wait has claimed. */
     private long bytesOfClaimedCommands(long number) {
         long bytes = 0;
-        for (long later = number + 1; later < claimedUntil && parts.queue.has(later); later++) {
-            bytes += bytesOf(parts.queue.get(later));
+        for (long later = number + 1; later < claimedUntil && queue.has(later); later++) {
+            bytes += bytesOf(queue.get(later));
         }
         return bytes;
     }
@@ -93,13 +105,13 @@ final class ClientWait {
 
     /** A client that expects no reply would take the error for the reply to its next command. So the connection ends, too. */
     private void refuseNoreply(long number) {
-        parts.cancellation.giveUpFrom(number);
-        parts.outcomes.setReply(number, NOREPLY);
+        cancellation.giveUpFrom(number);
+        outcomes.setReply(number, NOREPLY);
     }
 
     private boolean isPresent() {
-        return !parts.services.stops().closeIfStopped(parts.services.clock().monotonicNanos())
-                && parts.client.isHeard();
+        return !services.stops().closeIfStopped(services.clock().monotonicNanos())
+                && client.isHeard();
     }
 
     /** Called after each event of the session. Returns whether it has ended the wait, so that a reply may be ready. */
@@ -108,13 +120,13 @@ final class ClientWait {
             return false;
         }
         waiter = waiter != null && waiter.isAnswered() ? null : waiter;
-        if (waiter != null && !(claimCommands() && parts.client.isHeard())) {
+        if (waiter != null && !(claimCommands() && client.isHeard())) {
             Waiter ending = waiter;
             waiter = null;
             ending.end();
             return true;
         }
-        if (parts.queue.head() >= claimedUntil || (parts.queue.isEmpty() && !parts.step.hasInFlight())) {
+        if (queue.head() >= claimedUntil || (queue.isEmpty() && !step.hasInFlight())) {
             claim.release();
             claim = null;
             claimedUntil = 0;
@@ -124,8 +136,8 @@ final class ClientWait {
 
     /** Moves the new commands to the budget of the waiters. Returns false if they have no room. */
     private boolean claimCommands() {
-        for (; parts.queue.has(claimedUntil); claimedUntil++) {
-            Command command = parts.queue.get(claimedUntil);
+        for (; queue.has(claimedUntil); claimedUntil++) {
+            Command command = queue.get(claimedUntil);
             if (!claim.growNow(claim.bytes() + bytesOf(command), Budget.ANY)) {
                 return false;
             }
@@ -136,7 +148,7 @@ final class ClientWait {
 
     /** Lets other connections go on without this command: they get its memory, and do not wait for its effect. */
     private void release(Command command) {
-        parts.queue.uncharge(command);
+        queue.uncharge(command);
         command.endUnawaited();
     }
 }

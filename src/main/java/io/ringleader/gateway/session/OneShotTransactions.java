@@ -25,7 +25,7 @@ final class OneShotTransactions {
         queue = parts.queue;
         step = parts.step;
         outcomes = parts.outcomes;
-        waiting = parts.waiting;
+        waiting = new ClientWait(parts);
     }
 
     /** Returns whether the transaction may join the current step. */

@@ -21,7 +21,6 @@ final class SessionParts {
     final Outcomes outcomes;
     final QuietGets quietGets;
     final EarlierWrites earlierWrites;
-    final ClientWait waiting;
 
     SessionParts(ClientServices services, NodeQueries queries, Optional<NodeCommands> node, Runnable wakeSession) {
         this.services = services;
@@ -38,6 +37,5 @@ final class SessionParts {
         outcomes = new Outcomes(services.stats(), queue, answers, cancellation, wakeSession);
         quietGets = new QuietGets(services, client, queue, wakeSession);
         earlierWrites = new EarlierWrites(services, queue, wakeSession);
-        waiting = new ClientWait(this);
     }
 }

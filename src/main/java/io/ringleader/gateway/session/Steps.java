@@ -81,8 +81,13 @@ final class Steps implements ResultHandler {
     void execute() {
         do {
             writeReplies();
-        } while (transaction.executeWaiting() || beginCommands() || oneShots.waiting.endIfUnheard());
+        } while (transaction.executeWaiting() || beginCommands() || endWaitIfUnheard());
         step.checkInvariants();
+    }
+
+    /** See {@link ClientWait#endIfUnheard}. */
+    boolean endWaitIfUnheard() {
+        return oneShots.waiting.endIfUnheard();
     }
 
     // ---- 1. Choose the commands that may begin

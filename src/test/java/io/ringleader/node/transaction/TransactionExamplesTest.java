@@ -27,7 +27,7 @@ class TransactionExamplesTest {
             run(client, example.group(1).lines().toList());
             found++;
         }
-        assertThat(found).isEqualTo(3);
+        assertThat(found).isEqualTo(4);
     }
 
     private static void run(TextClient client, List<String> lines) {
