@@ -206,7 +206,9 @@ class LocalIT {
             client.send("delete a noreply\r\ndelete b noreply\r\ndelete c noreply\r\n".repeat(5));
             assertThat(client.stats("transactions")).containsEntry("runs", "0");
         }
-        assertThat(run.process.children().map(child -> child.info().commandLine().orElse("")))
+        assertThat(run.process
+                        .children()
+                        .map(child -> child.info().commandLine().orElse("")))
                 .anyMatch(line -> line.matches(".* proxy .*--order=key.*"));
     }
 

@@ -110,8 +110,7 @@ final class ClientWait {
     }
 
     private boolean isPresent() {
-        return !services.stops().closeIfStopped(services.clock().monotonicNanos())
-                && client.isHeard();
+        return !services.stops().closeIfStopped(services.clock().monotonicNanos()) && client.isHeard();
     }
 
     /** Called after each event of the session. Returns whether it has ended the wait, so that a reply may be ready. */
