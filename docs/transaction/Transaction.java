@@ -3,6 +3,7 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -100,6 +101,20 @@ public final class Transaction {
         return command("once", name, exptime);
     }
 
+    /** Holds if the key has another cas id. 0 stands for a missing key. Allows no other command but wait. */
+    public Transaction changed(String key, long casId) {
+        return command("changed", key, casId);
+    }
+
+    /** Lets commit wait until the conditions hold. Use a separate client, with a timeout of the wait plus 6 s. */
+    public Transaction wait(Duration time) {
+        requireUnsent();
+        if (time.isNegative() || time.compareTo(Duration.ofSeconds(60)) > 0) {
+            throw new IllegalArgumentException("A wait needs 0 to 60000 milliseconds.");
+        }
+        return line(("wait " + time.toMillis()).getBytes(UTF_8));
+    }
+
     /** Returns true for STORED and false for NOT_STORED. After an exception, the transaction may take effect or not. */
     public boolean commit() throws InterruptedException, ExecutionException {
         isSent = true;
@@ -125,11 +140,15 @@ public final class Transaction {
         return client.getTranscoder().encode("x".repeat(length)).getData().length < length;
     }
 
-    private Transaction command(String verb, String key, long... numbers) {
+    private void requireUnsent() {
         if (isSent) {
             throw new IllegalStateException(
                     "This transaction has been sent. Create a new Transaction for more commands.");
         }
+    }
+
+    private Transaction command(String verb, String key, long... numbers) {
+        requireUnsent();
         if (!key.matches("[^\\x00-\\x20\\x7f]+") || key.getBytes(UTF_8).length > 250) {
             throw new IllegalArgumentException("A key needs 1 to 250 bytes, without spaces or control characters.");
         }

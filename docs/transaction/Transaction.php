@@ -89,6 +89,23 @@ final class Transaction
         return $this->command('once', $name, $exptime);
     }
 
+    /** Holds if the key has another cas id. 0 stands for a missing key. Allows no other command but wait. */
+    public function changed(string $key, int $casId): self
+    {
+        return $this->command('changed', $key, $casId);
+    }
+
+    /** Lets commit wait until the conditions hold. Use a separate client, with a timeout of the wait plus 6 s. */
+    public function wait(int $milliseconds): self
+    {
+        $this->requireUnsent();
+        if ($milliseconds < 0 || $milliseconds > 60000) {
+            throw new InvalidArgumentException('A wait needs 0 to 60000 milliseconds.');
+        }
+        $this->commands .= "wait $milliseconds\r\n";
+        return $this;
+    }
+
     /** Returns true for STORED and false for NOT_STORED. After an exception, the transaction may take effect or not. */
     public function commit(): bool
     {
@@ -135,11 +152,16 @@ final class Transaction
         return $this;
     }
 
-    private function command(string $verb, string $key, int ...$numbers): self
+    private function requireUnsent(): void
     {
         if ($this->isSent) {
             throw new LogicException('This transaction has been sent. Create a new Transaction for more commands.');
         }
+    }
+
+    private function command(string $verb, string $key, int ...$numbers): self
+    {
+        $this->requireUnsent();
         if (!preg_match('/\A[^\x00-\x20\x7f]{1,250}\z/', $key)) {
             throw new InvalidArgumentException('A key needs 1 to 250 bytes, without spaces or control characters.');
         }

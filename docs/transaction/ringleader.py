@@ -63,6 +63,18 @@ class Transaction:
     def once(self, name: str | bytes, exptime: int) -> Transaction:
         return self._command(b"once", name, exptime)
 
+    def changed(self, key: str | bytes, cas_id: int | bytes | None) -> Transaction:
+        """Holds if the key has another cas id. 0 or None stands for a missing key. Allows no other command but wait."""
+        return self._command(b"changed", key, int(cas_id or 0))
+
+    def wait(self, milliseconds: int) -> Transaction:
+        """Lets commit wait until the conditions hold. Use a separate client, with a timeout of the wait plus 6 s."""
+        self._require_unsent()
+        if not (isinstance(milliseconds, int) and 0 <= milliseconds <= 60_000):
+            raise ValueError(f"A wait needs an integer from 0 to 60000 milliseconds: {milliseconds!r}")
+        self._commands.append(b"wait %d\r\n" % milliseconds)
+        return self
+
     def commit(self) -> bool:
         """Returns True for STORED and False for NOT_STORED. After an exception, the transaction may take effect or not."""
         settings = vars(getattr(self._client, "_client", self._client))  # a RetryingClient wraps another client
@@ -80,9 +92,12 @@ class Transaction:
         self._commands.append(data + b"\r\n")
         return self
 
-    def _command(self, verb: bytes, key: str | bytes, *numbers: int) -> Transaction:
+    def _require_unsent(self) -> None:
         if self._is_sent:
             raise ValueError("This transaction has been sent. Create a new Transaction for more commands.")
+
+    def _command(self, verb: bytes, key: str | bytes, *numbers: int) -> Transaction:
+        self._require_unsent()
         key = _to_bytes(key)
         if not re.fullmatch(rb"[^\x00-\x20\x7f]{1,250}", key):
             raise ValueError(f"A key needs 1 to 250 bytes, without spaces or control characters: {key!r}")

@@ -46,6 +46,20 @@ module Ringleader
     def check(key, cas_id) = command('check', key, real_id(cas_id))
     def once(name, exptime) = command('once', name, exptime)
 
+    # Holds if the key has another cas id. 0 or nil stands for a missing key. Allows no other command but wait.
+    def changed(key, cas_id) = command('changed', key, real_id(cas_id || 0))
+
+    # Lets commit wait until the conditions hold. Use a separate client, with a timeout of the wait plus 6 s.
+    def wait(milliseconds)
+      require_unsent
+      unless milliseconds.is_a?(Integer) && milliseconds.between?(0, 60_000)
+        raise ArgumentError, "A wait needs an integer from 0 to 60000 milliseconds: #{milliseconds.inspect}"
+      end
+
+      @commands << "wait #{milliseconds}\r\n"
+      self
+    end
+
     # Returns true for STORED and false for NOT_STORED. After an exception, the transaction may take effect or not.
     def commit
       raise ArgumentError, 'A transaction needs a client without a namespace.' if @options[:namespace]
@@ -74,9 +88,12 @@ module Ringleader
       self
     end
 
-    def command(verb, key, *numbers)
+    def require_unsent
       raise ArgumentError, 'This transaction has been sent. Create a new Transaction for more commands.' if @sent
+    end
 
+    def command(verb, key, *numbers)
+      require_unsent
       validate(key, numbers)
       use(verb, key.b)
       @commands << [verb, key.b, *numbers].join(' ') << "\r\n"

@@ -5,6 +5,7 @@ import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -16,7 +17,7 @@ import net.spy.memcached.ConnectionFactoryBuilder.Protocol;
 import net.spy.memcached.MemcachedClient;
 import net.spy.memcached.transcoders.SerializingTranscoder;
 
-/** Commits a transaction for each line of the input. TransactionFilesIT explains the lines. */
+/** Commits a transaction for each line of the input. TransactionDriver explains the lines. */
 public final class Driver {
     public static void main(String[] arguments) throws Exception {
         PrintStream answers = System.out;
@@ -65,7 +66,7 @@ public final class Driver {
                     .get();
             return;
         }
-        Method method = Arrays.stream(Transaction.class.getMethods())
+        Method method = Arrays.stream(Transaction.class.getDeclaredMethods())
                 .filter(each -> each.getName().equals(words[0]) && each.getParameterCount() == words.length - 1)
                 .findFirst()
                 .orElseThrow();
@@ -73,7 +74,8 @@ public final class Driver {
         for (int i = 0; i < values.length; i++) {
             String[] word = words[i + 1].split(":", 2);
             values[i] = switch (word[0]) {
-                case "number" -> Long.parseLong(word[1]);
+                case "number" ->
+                    words[0].equals("wait") ? Duration.ofMillis(Long.parseLong(word[1])) : Long.valueOf(word[1]);
                 case "uncompressed" -> true;
                 case "id" -> client.gets(text(word[1])).getCas();
                 default ->

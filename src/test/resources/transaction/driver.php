@@ -1,6 +1,6 @@
 <?php
 
-// Commits a transaction for each line of the input. TransactionFilesIT explains the lines.
+// Commits a transaction for each line of the input. TransactionDriver explains the lines.
 
 require 'Transaction.php';
 

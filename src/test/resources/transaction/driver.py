@@ -1,4 +1,4 @@
-"""Commits a transaction for each line of the input. TransactionFilesIT explains the lines."""
+"""Commits a transaction for each line of the input. TransactionDriver explains the lines."""
 import json
 import sys
 import zlib

@@ -1,6 +1,6 @@
 # frozen_string_literal: true
 
-# Commits a transaction for each line of the input. TransactionFilesIT explains the lines.
+# Commits a transaction for each line of the input. TransactionDriver explains the lines.
 require 'ringleader'
 
 def argument(client, word)

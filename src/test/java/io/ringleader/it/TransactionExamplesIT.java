@@ -28,6 +28,18 @@ class TransactionExamplesIT {
     @RegisterExtension
     static final Processes PROCESSES = Processes.untilEndOfClass();
 
+    /** A Python function that runs an action in another thread, as soon as a transaction waits. */
+    private static final String WITH_A_WAITER = """
+            import threading
+            def with_a_waiter(action):
+                def run():
+                    observer = Client(SERVER)
+                    while not observer.stats()[b"curr_waiters"]:
+                        pass
+                    action()
+                threading.Thread(target=run, daemon=True).start()
+            """;
+
     private static ProcessCluster cluster;
     private static SocketClient plain;
 
@@ -192,11 +204,44 @@ class TransactionExamplesIT {
     }
 
     @Test
-    void aClientThatWaitsForALockOnlyReadsAndGivesUp() throws IOException {
+    void aClientThatWaitsForALockGivesUp() throws IOException {
         plain.set("lock:held", "rival");
-        String calls = "time.sleep = lambda seconds: None\nclient.add = None\nacquire('lock:held', 60)";
 
-        assertThat(run(PYTHON, functions("locks.md") + calls).with(1)).contains("TimeoutError: lock:held");
+        assertThat(run(PYTHON, functions("locks.md") + "acquire('lock:held', 60, wait_seconds=1)")
+                        .with(1))
+                .contains("TimeoutError: lock:held");
+        assertThat(plain.get("lock:held")).contains("rival");
+    }
+
+    @Test
+    void aClientOfAnEmptySemaphoreGetsTheTicketThatIsGivenBack() throws IOException {
+        String calls = """
+                print(take("printers", "take:2"), take("printers", "take:3"))
+                with_a_waiter(lambda: give_back("printers", "give:2"))
+                print(take("printers", "take:4"))
+                """;
+
+        assertThat(runWithWaiting("def take", calls)).isEqualTo("True True\nTrue\n");
+        assertThat(plain.get("printers")).contains("0");
+    }
+
+    @Test
+    void theWatcherOfAFlagWakesAtEachChange() throws IOException {
+        String calls = """
+                with_a_waiter(lambda: Client(SERVER).delete("mode", noreply=False))
+                print(next(modes))
+                with_a_waiter(lambda: Client(SERVER).set("mode", "normal", noreply=False))
+                print(next(modes))
+                """;
+
+        assertThat(runWithWaiting("def watch", calls)).isEqualTo("None\nb'normal'\n");
+    }
+
+    /** Runs the example of locks.md that has this word, and then the calls. Returns the output. */
+    private static String runWithWaiting(String word, String calls) throws IOException {
+        String sample = example("locks.md", PYTHON, word);
+        return run(PYTHON, functions("locks.md") + WITH_A_WAITER + sample + calls)
+                .with(0);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ringleader.it;
 
+import static io.ringleader.it.TransactionDriver.call;
 import static io.ringleader.it.TransactionFiles.JAVA;
 import static io.ringleader.it.TransactionFiles.PHP;
 import static io.ringleader.it.TransactionFiles.PYTHON;
@@ -8,12 +9,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.it.TransactionDriver.CasId;
+import io.ringleader.lab.common.Await;
+import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -29,35 +30,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The files in docs/transaction are safe with any input.
- *
- * <p>For each language, a driver in src/test/resources/transaction reads lines such as
- * {@code binary;incr text:61 number:1;delete text:62}. A line has the settings of the client, and the methods to call
- * with their arguments. Texts and bytes are in hexadecimal, and {@code id:61} is the cas id that the library reads for
- * this key. {@code uncompressed:} is the caller's word that the item is not compressed, and the method {@code plainSet}
- * is the library's own set. The driver commits through a proxy, and answers "true", "false", "refused" if the file has
- * rejected its input, or "failed".
- */
+/** The files in docs/transaction are safe with any input. */
 @Timeout(60)
 class TransactionFilesIT {
     @RegisterExtension
     static final Processes PROCESSES = Processes.untilEndOfClass();
 
-    private static final Map<TransactionFiles, Process> DRIVERS = new EnumMap<>(TransactionFiles.class);
+    private static final Map<TransactionFiles, TransactionDriver> DRIVERS = new EnumMap<>(TransactionFiles.class);
 
     private static ProcessNode node;
     private static ProcessProxy proxy;
     private static SocketClient plain;
 
-    private record CasId(String key) {}
-
     private record Client(TransactionFiles language, String settings) {
         String commit(String... calls) throws IOException {
-            Process driver = driver(language);
-            driver.outputWriter(UTF_8).write(settings + ";" + String.join(";", calls) + "\n");
-            driver.outputWriter(UTF_8).flush();
-            return driver.inputReader(UTF_8).readLine();
+            return driver(language).commit(settings, calls);
         }
 
         /** Returns what follows the arguments of append and prepend. Python's file accepts no client that compresses. */
@@ -96,39 +83,16 @@ class TransactionFilesIT {
 
     @AfterAll
     static void stop() throws IOException {
-        DRIVERS.values().forEach(Process::destroyForcibly);
+        DRIVERS.values().forEach(TransactionDriver::close);
         DRIVERS.clear();
         plain.close();
     }
 
-    private static Process driver(TransactionFiles language) throws IOException {
+    private static TransactionDriver driver(TransactionFiles language) throws IOException {
         if (!DRIVERS.containsKey(language)) {
-            String name = language == JAVA ? "Driver.java" : "driver." + language.extension;
-            List<String> command =
-                    language.command(Path.of("src/test/resources/transaction", name), PROCESSES.directory());
-            command.add(Integer.toString(proxy.port));
-            Path log = Processes.JAR.resolveSibling("transaction-driver-" + language.extension + ".log");
-            DRIVERS.put(
-                    language,
-                    new ProcessBuilder(command).redirectError(log.toFile()).start());
+            DRIVERS.put(language, new TransactionDriver(language, PROCESSES, proxy));
         }
         return DRIVERS.get(language);
-    }
-
-    private static String call(String method, Object... arguments) {
-        List<String> words = new ArrayList<>(List.of(method));
-        for (Object argument : arguments) {
-            if (argument instanceof String text) {
-                words.add("text:" + HexFormat.of().formatHex(text.getBytes(UTF_8)));
-            } else if (argument instanceof byte[] bytes) {
-                words.add("bytes:" + HexFormat.of().formatHex(bytes));
-            } else if (argument instanceof CasId id) {
-                words.add("id:" + HexFormat.of().formatHex(id.key().getBytes(UTF_8)));
-            } else {
-                words.add("number:" + argument);
-            }
-        }
-        return String.join(" ", words);
     }
 
     /** Returns the text as SocketClient sends and receives it: with one character for each byte. */
@@ -165,6 +129,7 @@ class TransactionFilesIT {
                     call("touch", key, 1),
                     call("delete", key),
                     call("check", key, 0),
+                    call("changed", key, 0),
                     call("once", key, 60))) {
                 assertThat(client.commit(call)).as(call).startsWith("refused");
             }
@@ -179,6 +144,7 @@ class TransactionFilesIT {
         for (Object number : List.of(-1, "1\r\ndelete other")) {
             assertThat(client.commit(call("decr", "a", number))).startsWith("refused");
             assertThat(client.commit(call("once", "a", number))).startsWith("refused");
+            assertThat(client.commit(call("wait", number), call("delete", "a"))).startsWith("refused");
             assertThat(client.commit(call("set", "a", "v", 0, number))).startsWith("refused");
         }
         assertThat(plain.get("other")).contains("5");
@@ -248,10 +214,53 @@ class TransactionFilesIT {
 
     @ParameterizedTest
     @MethodSource("clients")
+    void aWaiterTakesAKeyWhenItBecomesFree(Client client) throws IOException {
+        plain.set("lock", "rival");
+        TransactionDriver driver = driver(client.language);
+
+        driver.send(client.settings, call("wait", 20_000), call("add", "lock", "me", 0, 0));
+        try (SocketClient observer = proxy.connect()) {
+            Await.until(
+                    "the client waits",
+                    Children.PATIENCE,
+                    () -> observer.stats("").get("curr_waiters").equals("1"));
+        }
+        plain.command("delete lock");
+
+        assertThat(driver.answer()).isEqualTo("true");
+        assertThat(plain.get("lock")).contains("me");
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void changedHoldsOnlyForAnotherCasId(Client client) throws IOException {
+        plain.set("a", "1");
+        plain.set("b", "1");
+        String wait = call("wait", 10);
+
+        assertThat(client.commit(wait, call("changed", "a", new CasId("a")))).isEqualTo("false");
+        assertThat(client.commit(wait, call("changed", "a", new CasId("b")))).isEqualTo("true");
+        assertThat(client.commit(wait, call("changed", "missing", 0))).isEqualTo("false");
+        assertThat(client.commit(wait, call("changed", "a", 0))).isEqualTo("true");
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aWaitOfMoreThanAMinuteIsRefused(Client client) throws IOException {
+        assertThat(client.commit(call("wait", 60_000), call("delete", "a"))).isEqualTo("true");
+        assertThat(client.commit(call("wait", 60_001), call("delete", "a")))
+                .startsWith("refused")
+                .contains("0 to 60000 milliseconds");
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
     void anErrorOfTheNodeIsAnException(Client client) throws IOException {
         plain.set("text", "no number");
 
         assertThat(client.commit(call("incr", "text", 1))).startsWith("failed");
+        assertThat(client.commit(call("changed", "text", 0), call("delete", "a")))
+                .startsWith("failed");
         assertThat(client.commit(call("set", "large", new byte[1_100_000], 0, 0)))
                 .startsWith("failed");
     }
