@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Runs the {@link Workload#sideClients} of a workload on real nodes. These are the same clients as in the simulator.
+ * Runs the {@link Workload#sideClients} of a workload on real nodes. Most are the same clients as in the simulator.
  * They check their replies themselves, and stop at the first wrong reply.
  */
 final class SideLoad {

@@ -2,7 +2,6 @@ package io.ringleader.lab.faults.jepsen;
 
 import io.ringleader.lab.linearizability.Answer.Status;
 import io.ringleader.lab.sim.Coverage;
-import io.ringleader.lab.sim.Target;
 import io.ringleader.lab.sim.workload.Clients;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,7 +40,7 @@ interface Workload {
     Invocation next(Random random, Memory memory);
 
     /** Further clients, which are not in the history. */
-    default List<Clients> sideClients(Target cluster, Random random, Coverage coverage) {
+    default List<Clients> sideClients(RealTarget cluster, Random random, Coverage coverage) {
         return List.of();
     }
 

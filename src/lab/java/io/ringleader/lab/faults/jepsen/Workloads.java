@@ -3,7 +3,6 @@ package io.ringleader.lab.faults.jepsen;
 import io.ringleader.lab.linearizability.Answer.Status;
 import io.ringleader.lab.linearizability.Operation.Outcome;
 import io.ringleader.lab.sim.Coverage;
-import io.ringleader.lab.sim.Target;
 import io.ringleader.lab.sim.workload.Clients;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -113,15 +112,17 @@ final class Workloads {
         }
     }
 
-    /** The locks of the simulator. The history has only the registers beside them. */
+    /** The locks of the simulator, and an {@link AwaitedLock}. The history has only the registers beside them. */
     private static final class Locks extends Register {
         Locks() {
             super("beside-locks");
         }
 
         @Override
-        public List<Clients> sideClients(Target cluster, Random random, Coverage coverage) {
-            return Clients.locks(cluster, random, coverage);
+        public List<Clients> sideClients(RealTarget cluster, Random random, Coverage coverage) {
+            List<Clients> clients = new ArrayList<>(Clients.locks(cluster, random, coverage));
+            clients.add(new AwaitedLock(cluster, random, coverage));
+            return clients;
         }
     }
 
@@ -132,7 +133,7 @@ final class Workloads {
         }
 
         @Override
-        public List<Clients> sideClients(Target cluster, Random random, Coverage coverage) {
+        public List<Clients> sideClients(RealTarget cluster, Random random, Coverage coverage) {
             return Clients.bank(cluster, random, coverage);
         }
     }
