@@ -6,15 +6,19 @@ import static io.ringleader.lab.bench.EtcdDialect.FIELD_OPERATION_PUT;
 import static io.ringleader.lab.bench.EtcdDialect.FIELD_RANGE_KVS;
 import static io.ringleader.lab.bench.EtcdDialect.FIELD_TXN_SUCCESS;
 import static io.ringleader.lab.bench.EtcdDialect.FIELD_VALUE;
+import static io.ringleader.lab.bench.Protobuf.body;
+import static io.ringleader.lab.bench.Protobuf.bodyAt;
+import static io.ringleader.lab.bench.Protobuf.field;
+import static io.ringleader.lab.bench.Protobuf.indexOf;
+import static io.ringleader.lab.bench.Protobuf.joined;
+import static io.ringleader.lab.bench.Protobuf.number;
+import static io.ringleader.lab.bench.Protobuf.text;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,7 +36,6 @@ public final class EtcdBank implements Bank {
     private static final int FIELD_KV_MOD_REVISION = 3 << 3;
 
     private static final int TARGET_MOD_REVISION = 2;
-    private static final int VARINT_MAX_BYTES = 5;
 
     private final EtcdClient client;
 
@@ -80,28 +83,6 @@ public final class EtcdBank implements Bank {
         return field(branch, field(FIELD_OPERATION_RANGE, text(FIELD_KEY, key)));
     }
 
-    private static byte[] text(int tag, String text) {
-        return field(tag, text.getBytes(US_ASCII));
-    }
-
-    private static byte[] field(int tag, byte[]... parts) {
-        byte[] body = joined(List.of(parts));
-        return joined(List.of(number(tag, body.length), body));
-    }
-
-    private static byte[] number(int tag, int number) {
-        byte[] bytes = new byte[1 + VARINT_MAX_BYTES];
-        ByteBuffer out = ByteBuffer.wrap(bytes).put((byte) tag);
-        EtcdDialect.putVarint(number, out);
-        return Arrays.copyOf(bytes, out.position());
-    }
-
-    private static byte[] joined(List<byte[]> parts) {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        parts.forEach(all::writeBytes);
-        return all.toByteArray();
-    }
-
     private static List<Account> accounts(byte[] answer) throws IOException {
         List<Account> accounts = new ArrayList<>();
         int at = indexOf(answer, FIELD_TXN_RESPONSES);
@@ -114,22 +95,6 @@ public final class EtcdBank implements Bank {
             at = EtcdDialect.find(answer, EtcdDialect.endOf(answer, at), answer.length, FIELD_TXN_RESPONSES);
         }
         return accounts;
-    }
-
-    private static byte[] body(byte[] message, int tag) throws IOException {
-        return bodyAt(message, indexOf(message, tag));
-    }
-
-    private static byte[] bodyAt(byte[] message, int at) {
-        return Arrays.copyOfRange(message, EtcdDialect.bodyOf(message, at), EtcdDialect.endOf(message, at));
-    }
-
-    private static int indexOf(byte[] message, int tag) throws IOException {
-        int at = EtcdDialect.find(message, 0, message.length, tag);
-        if (at < 0) {
-            throw new IOException("An account is missing or incomplete in the answer of etcd.");
-        }
-        return at;
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/** Sends one transaction at a time to etcd by gRPC, and waits for its answer. Not thread-safe. */
+/** Sends one request at a time to etcd by gRPC, and waits for its answer. Not thread-safe. */
 final class EtcdClient implements Closeable, Dialect.Answers {
     private static final int MESSAGE_MAX_BYTES = EtcdDialect.VALUE_MAX_BYTES;
 
@@ -36,18 +36,39 @@ final class EtcdClient implements Closeable, Dialect.Answers {
 
     /** Sends an encoded {@code TxnRequest}, and returns the {@code TxnResponse}. */
     byte[] transact(byte[] request) throws IOException {
-        while (!dialect.isReady(dialect.requestMaxBytes(request.length))) {
-            exchange();
-        }
-        long sequence = sent++;
-        dialect.transaction(sequence, request, out);
+        return call("/etcdserverpb.KV/Txn", request);
+    }
+
+    /** Sends an encoded request to the gRPC method with this path, and returns the response. */
+    byte[] call(String path, byte[] request) throws IOException {
+        send(path, request);
         while (answered < sent) {
             exchange();
         }
         if (error != null) {
-            throw new IOException("etcd answered a transaction with " + error + ".");
+            throw new IOException("etcd answered " + path + " with " + error + ".");
         }
-        return dialect.answer(sequence);
+        return dialect.answer(sent - 1);
+    }
+
+    /** The request leaves when the caller waits for its answer. */
+    void send(String path, byte[] request) throws IOException {
+        while (!dialect.isReady(dialect.requestMaxBytes(request.length))) {
+            exchange();
+        }
+        dialect.call(sent++, path, request, out);
+    }
+
+    /** Waits for the next message with which etcd answers the last request. */
+    byte[] nextOfStream() throws IOException {
+        while (answered < sent) {
+            byte[] message = dialect.takeMessage(sent - 1);
+            if (message != null) {
+                return message;
+            }
+            exchange();
+        }
+        throw new EOFException("etcd ended the stream.");
     }
 
     private void exchange() throws IOException {

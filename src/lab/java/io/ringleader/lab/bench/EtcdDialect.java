@@ -152,10 +152,26 @@ final class EtcdDialect implements Dialect {
         }
     }
 
-    /** Writes a {@code TxnRequest} that the caller has encoded. */
-    void transaction(long sequence, byte[] request, ByteBuffer out) {
-        beginRequest(sequence, TXN_HEADERS, request.length, out);
+    /** Writes a request that the caller has encoded, for the gRPC method with this path. */
+    void call(long sequence, String path, byte[] request, ByteBuffer out) {
+        beginRequest(sequence, headers(path), request.length, out);
         out.put(request);
+    }
+
+    /** Removes and returns the next message of an answer that is a stream; null if it is not complete yet. */
+    byte[] takeMessage(long sequence) {
+        int slot = slot(sequence);
+        if (messageBytes[slot] < GRPC_PREFIX_BYTES) {
+            return null;
+        }
+        int end = GRPC_PREFIX_BYTES + int32(messages[slot], 1);
+        if (messageBytes[slot] < end) {
+            return null;
+        }
+        byte[] message = Arrays.copyOfRange(messages[slot], GRPC_PREFIX_BYTES, end);
+        messageBytes[slot] -= end;
+        System.arraycopy(messages[slot], end, messages[slot], 0, messageBytes[slot]);
+        return message;
     }
 
     /** Returns the message with which etcd has just answered a request. */

@@ -63,6 +63,7 @@ final class Rows {
                     ReadModes.ROWS,
                     Zones.ROWS,
                     Transfers.ROWS,
+                    Waits.ROWS,
                     Production.ROWS,
                     ColdStart.ROWS,
                     ThroughProxies.ROWS,

@@ -5,6 +5,7 @@ import io.ringleader.config.ReadPolicy;
 import io.ringleader.lab.bench.BenchOptions.Protocol;
 import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.lab.common.SocketClient;
+import io.ringleader.net.peer.ClusterVersion;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -84,6 +85,17 @@ class ZonedCluster extends Candidate {
             }
             return all == ClusterConfig.DEFAULT_PARTITIONS && most <= all / NODES + 1;
         });
+    }
+
+    /** Waits until all nodes use the newest version of their protocol. */
+    void awaitNewestVersion() throws IOException {
+        String newest = Integer.toString(ClusterVersion.NEWEST);
+        for (int id = 1; id <= NODES; id++) {
+            InetSocketAddress node = local(id, FIRST_PORT + PORTS_PER_CLUSTER * place);
+            await(
+                    node + " uses version " + newest,
+                    () -> newest.equals(stats(node, "settings").get("cluster_version")));
+        }
     }
 
     /** Kills the node with the highest id. Only with delayed links. */
