@@ -5,7 +5,6 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.gateway.transaction.Coordinator;
 import io.ringleader.gateway.transaction.TransactionPlan;
-import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Failure;
 import io.ringleader.store.command.ResultReader;
 import io.ringleader.store.transaction.PreparedLimit;
@@ -19,7 +18,7 @@ import java.util.BitSet;
  * of a majority.
  *
  * <p>If a partition cannot execute a command of the run, for example because a transaction has locked the key, the run
- * has no effect. A short run is then tried once more. Otherwise, the next run ends before this command.
+ * has no effect. If the obstacle outlasts the coordinator's attempts, the next run ends before this command.
  */
 final class Runs implements Coordinator.RunClient {
     /**
@@ -28,8 +27,8 @@ final class Runs implements Coordinator.RunClient {
      * steps with writes. If such short sequences became runs, busy nodes would answer more slowly.
      */
     private static final int WRITE_STEPS_MIN = 3;
-    /** A run of at most this many commands is tried twice before it is cut. */
-    private static final int SHORT_RUN = 64;
+    /** A pipeline of at most so many commands has {@linkplain TransactionPlan#ofRun short runs}. */
+    private static final int SHORT_PIPELINE = 6;
     /** A longer command is sent without a run, because a partition may have no room for its old and its new value. */
     private static final int COMMAND_MAX_BYTES = PreparedLimit.LEAST_BYTES / 2;
 
@@ -58,8 +57,10 @@ final class Runs implements Coordinator.RunClient {
      * to the logs again for each single command.
      */
     private long commandsMax = Long.MAX_VALUE / 2;
-    /** Whether the last run had no effect, and its commands are now tried together for the second time. */
-    private boolean isSecondTry;
+    /** The commands before this number belong to a long pipeline, even if only a few of them are left. */
+    private long endOfLongPipeline;
+    /** The commands before this number were in the queue when a run was cut. */
+    private long endOfCutPipeline;
     /** When the first command of the queue was first tried in a run; 0 if it was not. Its time limit begins then. */
     private long triedSinceNanos;
 
@@ -77,6 +78,7 @@ final class Runs implements Coordinator.RunClient {
 
     /** Begins a run as the next step. Returns false if a run is impossible now or not worth its cost. */
     boolean begin(long nowNanos) {
+        endOfLongPipeline = queue.size() > SHORT_PIPELINE ? queue.tail() : endOfLongPipeline;
         boolean isWorthIt = queue.size() >= WRITE_STEPS_MIN
                 && services.transactions().mayRun()
                 && endOfRun(false, nowNanos) > queue.head();
@@ -86,7 +88,8 @@ final class Runs implements Coordinator.RunClient {
         if (end == queue.head() || hasGivenUp()) {
             return false;
         }
-        TransactionPlan plan = new TransactionPlan();
+        TransactionPlan plan =
+                TransactionPlan.ofRun(queue.head() >= endOfLongPipeline, queue.head() < endOfCutPipeline);
         returningValues.clear();
         for (long number = queue.head(); number < end; number++) {
             Command next = queue.get(number);
@@ -118,8 +121,9 @@ final class Runs implements Coordinator.RunClient {
      * Returns the end of the next run, or the head of the queue if there is none. A run begins and ends with a write,
      * because reads need not go through the log. So a run never divides a get of several keys.
      *
-     * @param avoidsContention whether the run ends before a key that another connection is about to change. Suppose all
-     *     pipelines increment one counter: each run would lock it for a round trip, but plain commands share their entries
+     * @param avoidsContention whether the run ends before a key that a transaction, a short run or a plain
+     *     write of another connection is about to change. Suppose all pipelines increment one counter: each run would lock
+     *     it for a round trip, but plain commands share their entries
      */
     private long endOfRun(boolean avoidsContention, long nowNanos) {
         Command first = queue.first();
@@ -187,7 +191,6 @@ final class Runs implements Coordinator.RunClient {
     public void onResults(byte[][] results) {
         onOutcome();
         triedSinceNanos = 0;
-        isSecondTry = false;
         shrinkClaim(results);
         int answered = distribute(results);
         commandsMax += answered;
@@ -243,10 +246,8 @@ final class Runs implements Coordinator.RunClient {
                 commands++;
             }
         }
-        // A locked key is usually locked by another run that is about to end. So try a short run once more before
-        // cutting it. A long run costs more, and is more likely to meet the next lock.
-        isSecondTry = !isSecondTry && commands <= Marks.size("commands of a short run", 1, SHORT_RUN);
-        commandsMax = isSecondTry ? commandsMax : Math.max(0, beforeObstacle);
+        commandsMax = Math.max(0, beforeObstacle);
+        endOfCutPipeline = queue.tail();
         step.endAt(queue.head());
         wakeSession.run();
     }

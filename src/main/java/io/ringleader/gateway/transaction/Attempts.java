@@ -115,7 +115,7 @@ final class Attempts {
         audit(this::areIndexed, "each partition knows exactly its unfinished attempts");
         long nowNanos = clock.monotonicNanos();
         for (Unfinished each : List.copyOf(unfinished.values())) {
-            CommitRequest request = each.attempt.request;
+            TwoPhaseCommit.Owner request = each.attempt.request;
             audit(request::hasMemory, "attempts keep a claim");
             if (each.timer.tick(nowNanos)) {
                 Marks.reached("a coordinator withdraws a transaction that waits too long");

@@ -1,6 +1,5 @@
 package io.ringleader.gateway.transaction;
 
-import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.budget.Budget;
@@ -9,7 +8,6 @@ import io.ringleader.gateway.transaction.Coordinator.Client;
 import io.ringleader.memcached.Failure;
 import io.ringleader.store.transaction.Ballot.Outcome;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** A {@link Transaction} or a {@link Run} of a client, from its arrival to its reply. It has its memory and its deadline. */
@@ -22,8 +20,6 @@ abstract class CommitRequest implements Budget.Waiter {
 
     /** The attempt whose votes may decide the reply; null before and between attempts. */
     TwoPhaseCommit attempt;
-    /** The timer of the last attempt. */
-    VoteTimer timer;
 
     private final Budget.Claim claim;
     /** How many unfinished attempts and reads refer to the plan. Its memory is claimed until they end. */
@@ -42,12 +38,6 @@ abstract class CommitRequest implements Budget.Waiter {
         claim = coordinator.budget.claim(this);
     }
 
-    /** Called when the {@link #attempt} has got an answer that may decide the reply. */
-    abstract void conclude();
-
-    /** Returns the start time for the next attempt. */
-    abstract long startTime();
-
     // ---- memory
 
     /** Begins the first attempt when the request has its memory. */
@@ -61,16 +51,11 @@ abstract class CommitRequest implements Budget.Waiter {
     }
 
     @Override
-    public void onGranted() {
-        beginAttempt(NO_PARTITIONS);
-    }
-
-    @Override
     public void onOverdue() {
         fail("busy, too many transactions are under way in partitions " + Arrays.toString(plan.partitions()), false);
     }
 
-    boolean hasMemory() {
+    public boolean hasMemory() {
         return claim.bytes() > 0;
     }
 
@@ -78,7 +63,7 @@ abstract class CommitRequest implements Budget.Waiter {
         pins++;
     }
 
-    void unpin() {
+    public void unpin() {
         pins--;
         releaseIfOver();
     }
@@ -87,39 +72,6 @@ abstract class CommitRequest implements Budget.Waiter {
         if (isAnswered() && pins == 0) {
             claim.release();
         }
-    }
-
-    // ---- attempts
-
-    /** @param slow see {@link PrepareOrder#of} */
-    void beginAttempt(int[] slow) {
-        if (isAnswered()) {
-            return;
-        }
-        require(attempt == null, "a transaction has one open attempt at a time");
-        expect(hasMemory(), "a transaction begins only when it has its memory");
-        Attempts attempts = coordinator.attempts;
-        List<int[]> order = PrepareOrder.of(plan, slow, coordinator.router.status::isSilent);
-        attempt = new TwoPhaseCommit(attempts.newId(), this, startTime(), order, attempts);
-        timer = new VoteTimer(attempt, coordinator.settings, nowNanos(), order.size() > 1, timer);
-        attempts.add(attempt, timer);
-        pin();
-        attempt.prepare();
-    }
-
-    void onProgress(TwoPhaseCommit answered) {
-        if (isAnswered() || answered != attempt) {
-            return;
-        }
-        if (attempt.hasOnePhase() && attempt.failure().isPresent()) {
-            failAtOnlyParticipant();
-        } else {
-            conclude();
-        }
-    }
-
-    void failAtOnlyParticipant() {
-        fail(attempt.failure().orElseThrow(), attempt.votes.isUncertain());
     }
 
     // ---- the reply
@@ -147,7 +99,7 @@ abstract class CommitRequest implements Budget.Waiter {
         return client == null;
     }
 
-    boolean isGivenUp() {
+    public boolean isGivenUp() {
         return isAnswered() ? wasGivenUp : client.hasGivenUp();
     }
 
@@ -192,7 +144,7 @@ abstract class CommitRequest implements Budget.Waiter {
     }
 
     /** An attempt that is still in flight when the time is up would have an unknown outcome. */
-    boolean isNearlyLate() {
+    public boolean isNearlyLate() {
         return nowNanos() - beganNanos >= LockTimes.lastAttempt(coordinator.settings.timeoutNanos());
     }
 

@@ -1,57 +1,109 @@
 package io.ringleader.gateway.transaction;
 
+import static io.ringleader.invariant.Invariant.expect;
+import static io.ringleader.invariant.Invariant.require;
+
+import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.gateway.transaction.Coordinator.RunClient;
-import io.ringleader.store.command.TransactionCommands;
+import io.ringleader.loop.Clock;
 import io.ringleader.store.transaction.Ballot.Outcome;
+import java.util.Arrays;
 
 /**
- * Pipelined commands that take effect together, see {@link io.ringleader.store.transaction.RunExecutor}. A run has only one attempt, and waits
- * for no lock. After an obstacle, its session sends the commands in another way.
+ * Pipelined commands of one client that take effect together, see {@link io.ringleader.store.transaction.RunExecutor}. Each
+ * attempt is a {@link MergedRun}, and waits for no lock. If an obstacle lasts, the session sends the commands in another way.
  */
 final class Run extends CommitRequest {
+    static final int NO_OBSTACLE = Integer.MAX_VALUE;
+
+    /** After this time, a run that has failed no longer shares an attempt. */
+    private static final long SHARED_MAX_NANOS = 200 * Clock.NANOS_PER_MILLI;
+
+    private final long arrivedNanos;
+    private int tries;
+
+    /** What the last dead attempt has met, see {@link RunClient#onObstacles}; null if no attempt has died. */
+    private int[] obstacles;
+
+    private int sameObstacles;
+
     Run(Coordinator coordinator, TransactionPlan plan, Coordinator.Client client, long beganNanos) {
         super(coordinator, plan, client, beganNanos);
+        arrivedNanos = nowNanos();
     }
 
     @Override
-    long startTime() {
-        return TransactionCommands.NO_START_TIME;
+    public void onGranted() {
+        coordinator.merger.add(this);
     }
 
-    @Override
-    void conclude() {
-        Votes votes = attempt.votes;
-        if (votes.outcome() == Outcome.DEAD && votes.missing().length == 0) {
-            reportObstacles();
-        } else if (votes.outcome() == Outcome.COMMITTED && votes.results().isPresent()) {
-            coordinator.counts.runs++;
-            answer(client -> ((RunClient) client).onResults(votes.results().get()));
-        } else if (votes.outcome() == Outcome.COMMITTED && !attempt.isPreparing()) {
-            // The reply of a participant was lost, and with it the results of its commands. The coordinator tried to
-            // withdraw the run, but another node had already asked for the outcome.
-            fail("the answer of a partition was lost", true);
+    // ---- attempts
+
+    /** Called before each attempt. While the run has waited, its client may have left, or the process may have stood still. */
+    void failIfUnwanted() {
+        if (!isAnswered() && isGivenUp()) {
+            fail(ResultHandler.GIVEN_UP, false);
+        } else if (!isAnswered() && isLate()) {
+            fail(whyBusy(), false);
         }
+    }
+
+    void join(TwoPhaseCommit next) {
+        require(attempt == null && !isAnswered(), "a run has one open attempt at a time, and none after its reply");
+        expect(hasMemory(), "a run begins only when it has its memory");
+        attempt = next;
+        tries++;
+        pin();
+    }
+
+    void meet(int[] found) {
+        coordinator.counts.cutRuns++;
+        sameObstacles = Arrays.equals(obstacles, found) ? sameObstacles + 1 : 1;
+        obstacles = found;
+    }
+
+    void leaveAttempt() {
+        require(
+                attempt.votes.outcome() == Outcome.DEAD && !attempt.votes.isUncertain(),
+                "a run is repeated only if it has had no effect");
+        attempt = null;
+    }
+
+    int tries() {
+        return tries;
+    }
+
+    /** Whether a command of this run has stopped the last attempt. */
+    boolean isHit() {
+        return Arrays.stream(obstacles).anyMatch(index -> index != NO_OBSTACLE);
+    }
+
+    /** Returns how many attempts in a row have met the same obstacles in this run, or have met none. */
+    int sameObstacles() {
+        return sameObstacles;
+    }
+
+    boolean hasTriedEnough() {
+        return tries > 0 && nowNanos() - arrivedNanos >= SHARED_MAX_NANOS;
     }
 
     /** A dead run stops waiting for silent participants, so that its commands for other partitions can go on. */
-    @Override
-    void tick() {
-        boolean isOverdue = nowNanos() - beganNanos >= 2 * coordinator.settings.voteWaitNanos();
-        if (isOverdue && !isAnswered() && attempt != null && attempt.votes.outcome() == Outcome.DEAD) {
-            reportObstacles();
-        }
-        super.tick();
+    boolean hasWaitedForVotes() {
+        return nowNanos() - beganNanos >= 2 * coordinator.settings.voteWaitNanos();
     }
 
-    private void reportObstacles() {
-        Votes votes = attempt.votes;
-        if (votes.isUncertain()) {
-            fail("a partition did not answer in time", true);
-        } else if (isLate()) {
+    // ---- the reply
+
+    void onResults(byte[][] results) {
+        coordinator.counts.runs++;
+        answer(client -> ((RunClient) client).onResults(results));
+    }
+
+    void reportObstacles() {
+        if (isLate()) {
             fail(whoIsMissing(), false);
         } else {
-            coordinator.counts.cutRuns++;
-            answer(client -> ((RunClient) client).onObstacles(votes.obstacles()));
+            answer(client -> ((RunClient) client).onObstacles(obstacles));
         }
     }
 }

@@ -43,6 +43,22 @@ final class TwoPhaseCommit implements ResultHandler {
     private static final int NO_PART = -1;
     private static final long ABOUT_BYTES = 64;
 
+    /** The {@link Transaction} or {@link MergedRun} that has begun the attempt. */
+    interface Owner {
+        /** Called after each answer. The owner may reply to its client, or begin another attempt. */
+        void onProgress(TwoPhaseCommit answered);
+
+        /** Whether no PREPARE may be sent or repeated any more. */
+        boolean isGivenUp();
+
+        boolean isNearlyLate();
+
+        boolean hasMemory();
+
+        /** Called when the attempt is finished, and no longer needs the owner's memory. */
+        void unpin();
+    }
+
     /** What the attempt knows about one participant, apart from its vote. */
     private static final class Participant {
         /** The request that the participant has not answered yet. */
@@ -56,8 +72,9 @@ final class TwoPhaseCommit implements ResultHandler {
     }
 
     final TransactionId id;
-    /** Has the commands. After each answer, it decides whether to reply to the client, or to begin another attempt. */
-    final CommitRequest request;
+    final Owner request;
+    /** Has the commands. */
+    final TransactionPlan plan;
     /** Keeps the ballot, and the details for the reply. */
     final Votes votes;
     /** Ascending. The index of a partition in this array is the number of the participant. */
@@ -76,14 +93,21 @@ final class TwoPhaseCommit implements ResultHandler {
     private boolean isWounded;
     private Optional<String> failure = Optional.empty();
 
-    TwoPhaseCommit(TransactionId id, CommitRequest request, long startTime, List<int[]> order, Attempts attempts) {
+    TwoPhaseCommit(
+            TransactionId id,
+            Owner request,
+            TransactionPlan plan,
+            long startTime,
+            List<int[]> order,
+            Attempts attempts) {
         this.id = id;
         this.request = request;
+        this.plan = plan;
         this.startTime = startTime;
         this.order = order;
         this.attempts = attempts;
-        votes = new Votes(request.plan);
-        partitions = request.plan.partitions();
+        votes = new Votes(plan);
+        partitions = plan.partitions();
         participants = new Participant[partitions.length];
         Arrays.setAll(participants, i -> new Participant());
     }
@@ -122,17 +146,17 @@ final class TwoPhaseCommit implements ResultHandler {
         require(!votes.wasAsked(i), "a participant is asked to prepare once");
         votes.ask(i);
         participants[i].inFlight = Op.PREPARE;
-        attempts.memory.onAsked(partitions[i], request.plan);
-        long bytes = request.plan.prepareBytes(partitions[i]) + (canWait() ? TransactionCommands.START_TIME_BYTES : 0);
-        long resultBytes = request.plan.resultBytes(partitions[i]);
+        attempts.memory.onAsked(partitions[i], plan);
+        long bytes = plan.prepareBytes(partitions[i]) + (canWait() ? TransactionCommands.START_TIME_BYTES : 0);
+        long resultBytes = plan.resultBytes(partitions[i]);
         attempts.router.askTransaction(partitions[i], out -> writePrepare(i, out), bytes, resultBytes, this, i);
     }
 
     private void writePrepare(int i, ByteWriter out) {
-        ByteWriter parts = request.plan.partsOf(partitions[i]);
+        ByteWriter parts = plan.partsOf(partitions[i]);
         long oldest = attempts.oldest(partitions[i]);
         require(oldest <= id.number(), "a participant forgets no unfinished attempt");
-        if (request.plan.isRun()) {
+        if (plan.isRun()) {
             TransactionCommands.run(out, id, oldest, attempts.lockWaitMillis, partitions, parts);
         } else {
             TransactionCommands.prepare(out, id, oldest, attempts.lockWaitMillis, partitions, startTime, parts);
@@ -226,7 +250,7 @@ final class TwoPhaseCommit implements ResultHandler {
                 "participants finish only after the decision");
         participant.isFinished = true;
         if (votes.wasAsked(i)) {
-            attempts.memory.onFinished(partitions[i], request.plan);
+            attempts.memory.onFinished(partitions[i], plan);
         }
         for (Participant each : participants) {
             if (!each.isFinished) {

@@ -4,8 +4,6 @@ import io.ringleader.store.command.Vote;
 import io.ringleader.store.transaction.Ballot;
 import io.ringleader.store.transaction.Ballot.Outcome;
 import java.util.Arrays;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The answers of the participants to one attempt, and what they mean for the client. */
@@ -93,6 +91,15 @@ final class Votes {
 
     boolean mayHoldKeys(int participant) {
         return asked[participant] && ballot.mayHoldKeys(participant);
+    }
+
+    boolean isAnyMissing() {
+        for (int i = 0; i < partitions.length; i++) {
+            if (isMissing(i)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the partitions that were asked and have not voted. */
@@ -202,18 +209,18 @@ final class Votes {
 
     // ---- the reply to the client of a run
 
-    /** Returns the results by participant; empty if the results of a participant are missing. */
-    Optional<byte[][]> results() {
-        return Arrays.stream(results).allMatch(Objects::nonNull) ? Optional.of(results) : Optional.empty();
+    /** Returns the results of the participant's commands; null if they have not arrived. */
+    byte[] results(int participant) {
+        return results[participant];
     }
 
     /**
-     * Returns for each participant the index of the first command that it cannot execute now. The index is 0 if its vote is
-     * missing, and {@link Integer#MAX_VALUE} if it has named no such command.
+     * Returns for each participant the index of the first command that it cannot execute now. The index is
+     * {@link Run#NO_OBSTACLE} if it has named no such command.
      */
     int[] obstacles() {
         int[] found = new int[partitions.length];
-        Arrays.setAll(found, i -> isMissing(i) ? 0 : namesObstacle(i) ? causes[i] : Integer.MAX_VALUE);
+        Arrays.setAll(found, i -> namesObstacle(i) ? causes[i] : Run.NO_OBSTACLE);
         return found;
     }
 }

@@ -82,6 +82,7 @@ public enum Workload {
                                     cluster.options().order);
                         case ORDERED_WRITES -> {
                             all.add(new MixedPipelines(cluster, random, coverage));
+                            all.add(new NeighbourPipelines(cluster, random));
                             yield new OrderedWrites(cluster, random, coverage);
                         }
                         case OWN_KEYS ->

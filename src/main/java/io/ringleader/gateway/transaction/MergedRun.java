@@ -1,0 +1,281 @@
+package io.ringleader.gateway.transaction;
+
+import io.ringleader.mark.Marks;
+import io.ringleader.store.command.ResultReader;
+import io.ringleader.store.command.TransactionCommands;
+import io.ringleader.store.transaction.Ballot.Outcome;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * One attempt for the runs of one or more clients, its <em>members</em>. The partitions see a single run, which has the commands
+ * of one member after the other. This class gives each member its own outcome, which needs only the answers of the
+ * member's own partitions. If the attempt dies, the members try again, except those that have met a lasting obstacle.
+ */
+final class MergedRun implements TwoPhaseCommit.Owner {
+    // An obstacle lasts if so many attempts in a row have met it. A shared attempt has more keys, and collides more
+    // often.
+    private static final int LASTING_ALONE = 2;
+    private static final int LASTING_SHARED = 4;
+
+    /**
+     * If at most 1 / FEW_SHARE of the members have met an obstacle, the other members try again first, and at once. They also
+     * do so after {@link #LASTING_SHARED} attempts, because a partition names only the first of several lasting obstacles.
+     */
+    private static final int FEW_SHARE = 4;
+
+    private final Coordinator coordinator;
+    private final RunMerger merger;
+    private final List<Run> members;
+    /** Whether the only member gets no further attempt. */
+    private final boolean isLastTry;
+
+    private final TransactionPlan plan;
+    private final long beganNanos;
+
+    private TwoPhaseCommit attempt;
+    private boolean hasAllVotes;
+    private boolean hasWithdrawn;
+    /** The members that have neither got their reply from this attempt, nor left it for another attempt. */
+    private List<Run> remaining;
+
+    MergedRun(Coordinator coordinator, List<Run> members, boolean isLastTry) {
+        this.coordinator = coordinator;
+        this.members = members;
+        this.isLastTry = isLastTry;
+        merger = coordinator.merger;
+        remaining = members;
+        beganNanos = coordinator.clock.monotonicNanos();
+        plan = members.size() == 1
+                ? members.get(0).plan
+                : TransactionPlan.merge(members.stream().map(run -> run.plan).toList());
+    }
+
+    void begin() {
+        Attempts attempts = coordinator.attempts;
+        boolean isShared = members.size() > 1;
+        List<int[]> order = isShared
+                ? List.of(plan.partitions())
+                : PrepareOrder.of(plan, CommitRequest.NO_PARTITIONS, coordinator.router.status::isSilent);
+        attempt = new TwoPhaseCommit(attempts.newId(), this, plan, TransactionCommands.NO_START_TIME, order, attempts);
+        attempts.add(attempt, new VoteTimer(attempt, coordinator.settings, beganNanos, order.size() > 1, null));
+        members.forEach(run -> run.join(attempt));
+        attempt.prepare();
+        if (isShared) {
+            Marks.reached("runs of several clients are merged");
+            plan.forgetCommands(); // the router has them now, and no budget counts this copy
+        }
+    }
+
+    // ---- the outcome
+
+    @Override
+    public void onProgress(TwoPhaseCommit answered) {
+        Votes votes = attempt.votes;
+        if (!hasAllVotes && !votes.isAnyMissing()) {
+            hasAllVotes = true;
+            merger.onAllVotes(coordinator.clock.monotonicNanos() - beganNanos);
+        }
+        if (remaining.isEmpty()) {
+            return;
+        }
+        // Suppose a member has given up, so that the router has dropped the PREPARE: the other members must get no
+        // error.
+        if (attempt.hasOnePhase() && attempt.failure().isPresent() && (members.size() == 1 || votes.isUncertain())) {
+            takeAll().forEach(run -> run.fail(attempt.failure().get(), votes.isUncertain()));
+        } else if (votes.outcome() == Outcome.COMMITTED) {
+            onCommitted();
+        } else if (votes.outcome() == Outcome.DEAD && (!votes.isAnyMissing() || isOverdue())) {
+            onDead();
+        }
+        merger.onProgress(this);
+    }
+
+    private List<Run> takeAll() {
+        List<Run> all = remaining.stream().filter(run -> !run.isAnswered()).toList();
+        remaining = List.of();
+        return all;
+    }
+
+    private void onCommitted() {
+        ResultReader[] readers = new ResultReader[plan.partitions().length];
+        long resultBytes = 0;
+        for (int i = 0; i < readers.length; i++) {
+            byte[] results = attempt.votes.results(i);
+            readers[i] = results == null ? null : new ResultReader().reset(results, 0, results.length);
+            resultBytes += results == null ? 0 : results.length;
+        }
+        merger.onResults(resultBytes / plan.commands());
+        for (Run run : members) {
+            byte[][] own = nextResults(run.plan, readers);
+            if (run.isAnswered()) {
+                continue;
+            }
+            if (!Arrays.asList(own).contains(null)) {
+                run.onResults(own);
+            } else if (!attempt.isPreparing()) {
+                // The reply of a participant was lost, and with it the results of its commands. The coordinator tried
+                // to
+                // withdraw the run, but another node had already asked for the outcome.
+                run.fail("the answer of a partition was lost", true);
+            }
+        }
+        remaining = takeAll();
+    }
+
+    /** Reads the results of the next member, by its own participants. They are null where the answer is missing. */
+    private byte[][] nextResults(TransactionPlan member, ResultReader[] readers) {
+        byte[][] own = new byte[member.partitions().length][];
+        for (int i = 0; i < own.length; i++) {
+            ResultReader reader = readers[participantOf(member, i)];
+            if (reader != null) {
+                int from = reader.position();
+                for (int left = member.commandsOf(i); left > 0; left--) {
+                    reader.next();
+                }
+                own[i] = members.size() == 1
+                        ? reader.buffer()
+                        : Arrays.copyOfRange(reader.buffer(), from, reader.position());
+            }
+        }
+        return own;
+    }
+
+    private int participantOf(TransactionPlan member, int ownParticipant) {
+        return Arrays.binarySearch(plan.partitions(), member.partitions()[ownParticipant]);
+    }
+
+    private void onDead() {
+        List<Run> again = new ArrayList<>();
+        for (Run run : takeLeaving()) {
+            if (attempt.votes.isUncertain()) {
+                run.fail("a partition did not answer in time", true);
+            } else if (isLastTry || needsMissingVote(run) || hasLastingObstacle(run)) {
+                run.reportObstacles();
+            } else {
+                run.leaveAttempt();
+                again.add(run);
+            }
+        }
+        List<Run> causes = again.stream().filter(this::isCause).toList();
+        List<Run> spared = again.stream().filter(run -> !isCause(run)).toList();
+        if (causes.isEmpty()) {
+            merger.repeat(again);
+            return;
+        }
+        merger.onObstacle();
+        if (causes.size() * FEW_SHARE <= again.size()
+                || spared.stream().anyMatch(run -> run.tries() >= LASTING_SHARED)) {
+            Marks.reached("a merged run goes on without the members that have met an obstacle");
+            merger.repeat(causes);
+            merger.beginTogether(spared);
+        } else {
+            merger.repeat(again);
+            merger.pause(again.get(0).tries());
+        }
+    }
+
+    /** A partition names no command if it refuses the whole attempt, for example because its disk is full. */
+    private boolean isCause(Run run) {
+        return run.isHit() || members.size() == 1;
+    }
+
+    /** The run of another gateway ends soon. But a large value, a hold, or the lock of a frozen proxy stops each attempt. */
+    private boolean hasLastingObstacle(Run run) {
+        int lasting = members.size() == 1 ? LASTING_ALONE : LASTING_SHARED;
+        return isCause(run) && (run.plan.followsCut() || run.sameObstacles() >= lasting);
+    }
+
+    /** Tells the remaining members their obstacles, and takes out those that no longer wait for a vote. */
+    private List<Run> takeLeaving() {
+        int[] first = attempt.votes.obstacles();
+        int[] before = new int[first.length];
+        List<Run> leaving = new ArrayList<>();
+        List<Run> staying = new ArrayList<>();
+        for (Run run : members) {
+            int[] own = new int[run.plan.partitions().length];
+            for (int i = 0; i < own.length; i++) {
+                int participant = participantOf(run.plan, i);
+                int index = attempt.votes.isMissing(participant) ? 0 : first[participant] - before[participant];
+                own[i] = index >= 0 && index < run.plan.commandsOf(i) ? index : Run.NO_OBSTACLE;
+                before[participant] += run.plan.commandsOf(i);
+            }
+            if (run.attempt != attempt || run.isAnswered()) {
+                continue;
+            }
+            boolean needsVote = attempt.votes.isUncertain() ? attempt.votes.isAnyMissing() : needsMissingVote(run);
+            if (needsVote && !run.hasWaitedForVotes()) {
+                staying.add(run);
+            } else {
+                run.meet(own);
+                leaving.add(run);
+            }
+        }
+        remaining = staying;
+        return leaving;
+    }
+
+    private boolean needsMissingVote(Run run) {
+        for (int i = 0; i < run.plan.partitions().length; i++) {
+            if (attempt.votes.isMissing(participantOf(run.plan, i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    // ---- time
+
+    /** Withdraws early if a member waits only for the partitions of other members. */
+    void tick() {
+        remaining = takeAll(); // without the members whose time is up
+        if (!hasWithdrawn
+                && isOverdue()
+                && attempt.canWithdraw()
+                && !remaining.stream().allMatch(this::needsMissingVote)) {
+            Marks.reached("a merged run withdraws for members that do not need a slow partition");
+            hasWithdrawn = true;
+            attempt.withdraw();
+        } else if (attempt.votes.outcome() == Outcome.DEAD && isOverdue()) {
+            onDead();
+        }
+        merger.onProgress(this);
+    }
+
+    boolean isOverdue() {
+        return coordinator.clock.monotonicNanos() - beganNanos >= merger.patienceNanos();
+    }
+
+    boolean isAwaited() {
+        return !remaining.isEmpty();
+    }
+
+    // ---- for the attempt
+
+    /** No write of a client that has given up may be sent or repeated. The other members then try again. */
+    @Override
+    public boolean isGivenUp() {
+        for (Run run : members) {
+            if (run.isGivenUp()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public boolean isNearlyLate() {
+        return members.stream().allMatch(Run::isNearlyLate);
+    }
+
+    @Override
+    public boolean hasMemory() {
+        return members.stream().allMatch(Run::hasMemory);
+    }
+
+    @Override
+    public void unpin() {
+        members.forEach(Run::unpin);
+    }
+}

@@ -1,0 +1,160 @@
+package io.ringleader.node.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringleader.config.Schema;
+import io.ringleader.lab.sim.ClusterOptions;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.SimProxy;
+import io.ringleader.lab.sim.TextClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The pipelines of a proxy share their runs. Shows that a client with keys of its own suffers little from its neighbours. */
+class IndependentPipelinesTest {
+    private static final int PARTITIONS = 8;
+    private static final int NEIGHBOURS = 6;
+    /** Well below the shortest usual timeout of client libraries, which is 500 ms. */
+    private static final long WAIT_MAX_MILLIS = 200;
+
+    private final Random random = new Random(1);
+    private SimCluster cluster;
+    private SimProxy proxy;
+
+    private void start(int replicas) {
+        ClusterOptions options = new ClusterOptions();
+        options.partitions = PARTITIONS;
+        options.replicas = replicas;
+        options.settings = options.settings.with(Schema.ALLOW_PROXIES, true);
+        options.useDefaults(1L << 30);
+        options.diskDelayNanos = options.storeDelayNanos = 10_000;
+        cluster = new SimCluster(1, options).start().awaitLeaders();
+        cluster.runMillis(3_000);
+        proxy = new SimProxy(cluster, 1).awaitReady();
+        cluster.world().latency(480_000, 520_000);
+        cluster.nodes().forEach(id -> cluster.syncDelay(id, 1));
+    }
+
+    /** A client that sends one pipeline after the other. */
+    private final class Sender {
+        final List<String> errors = new ArrayList<>();
+        private final TextClient client;
+        private final Supplier<List<String>> pipelines;
+        private long sentMillis;
+        private long longestMillis;
+
+        Sender(SimProxy at, Supplier<List<String>> pipelines) {
+            this.pipelines = pipelines;
+            client = at.client();
+            client.inform(TextClient.Listener.NONE);
+            send();
+        }
+
+        private void send() {
+            sentMillis = cluster.nowMillis();
+            List<String> commands = pipelines.get();
+            commands.forEach(command -> client.expect(this::onAnswer));
+            client.sendOnly(String.join("\r\n", commands) + "\r\n");
+        }
+
+        private void onAnswer(String answer) {
+            if (answer.contains("ERROR") || answer.equals(TextClient.LOST)) {
+                errors.add(answer);
+            } else if (client.waiting() == 0) {
+                longestMillis = longestMillis();
+                send();
+            }
+        }
+
+        long longestMillis() {
+            return Math.max(longestMillis, cluster.nowMillis() - sentMillis);
+        }
+
+        void requireServedWithin(long millis) {
+            assertThat(errors).isEmpty();
+            assertThat(longestMillis()).isLessThan(millis);
+        }
+    }
+
+    private static List<String> sets(IntFunction<String> keys) {
+        return IntStream.range(0, 12)
+                .mapToObj(i -> TextClient.set(keys.apply(i), 0, "1"))
+                .toList();
+    }
+
+    private Sender sender(List<String> pipeline) {
+        return new Sender(proxy, () -> pipeline);
+    }
+
+    /** Starts neighbours that send this command in the middle of their pipelines, and then the client to be watched. */
+    private Sender beside(String command) {
+        for (int neighbour = 0; neighbour < NEIGHBOURS; neighbour++) {
+            String prefix = "neighbour" + neighbour + ".";
+            List<String> pipeline = new ArrayList<>(sets(i -> prefix + i));
+            pipeline.add(pipeline.size() / 2, command);
+            sender(pipeline);
+        }
+        return sender(sets(i -> "own" + i));
+    }
+
+    @Test
+    void aPartitionThatGoesSilentDelaysOtherPipelinesOnlyBriefly() {
+        start(1);
+        int victim = cluster.leaderOf(0);
+        int[] healthy = IntStream.range(0, PARTITIONS)
+                .filter(partition -> cluster.leaderOf(partition) != victim)
+                .toArray();
+        beside("get absent");
+        List<Sender> bystanders = IntStream.range(0, 4)
+                .mapToObj(number -> sender(sets(i -> cluster.keyOf(healthy[i % healthy.length], 20 * number + i))))
+                .toList();
+        cluster.runMillis(50);
+        cluster.pause(victim, 20_000);
+        cluster.runMillis(1_500);
+        bystanders.forEach(each -> each.requireServedWithin(WAIT_MAX_MILLIS));
+    }
+
+    @Test
+    void aValueThatIsTooLargeForARunDelaysOtherPipelinesOnlyBriefly() {
+        start(3);
+        proxy.client().ask(TextClient.set("large", 0, "v".repeat(70_000)));
+        Sender bystander = beside("get large");
+        cluster.runMillis(400);
+        bystander.requireServedWithin(WAIT_MAX_MILLIS);
+    }
+
+    @Test
+    void aKeyThatAFrozenProxyHasLockedDelaysOtherPipelinesOnlyBriefly() {
+        start(3);
+        SimProxy frozen = new SimProxy(cluster, 2).awaitReady();
+        new Sender(frozen, () -> sets(i -> "locked" + i));
+        int partition = cluster.partitionOf("locked0");
+        int leader = cluster.leaderOf(partition);
+        cluster.runUntil(
+                () -> cluster.probe(leader).store().stores().get(partition).lockedKeys() > 0, 1_000, "a lock");
+        frozen.process.standStill(20_000_000_000L);
+        Sender bystander = beside(TextClient.set("locked0", 0, "2"));
+        cluster.runMillis(500);
+        bystander.requireServedWithin(WAIT_MAX_MILLIS);
+    }
+
+    @Test
+    void noPipelineStarvesIfTwentyProxiesChangePopularKeys() {
+        start(3);
+        List<SimProxy> proxies = IntStream.range(2, 22)
+                .mapToObj(number -> new SimProxy(cluster, number).awaitReady())
+                .toList();
+        List<Sender> senders = new ArrayList<>();
+        for (int i = 0; i < 2 * proxies.size(); i++) {
+            senders.add(new Sender(
+                    proxies.get(i / 2), () -> sets(any -> "k" + (int) Math.pow(1_000, random.nextDouble()))));
+        }
+        cluster.runMillis(1_000);
+        senders.forEach(each -> each.requireServedWithin(500));
+    }
+}
