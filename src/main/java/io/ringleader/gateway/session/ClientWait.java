@@ -6,7 +6,6 @@ import io.ringleader.budget.Budget;
 import io.ringleader.gateway.transaction.Coordinator;
 import io.ringleader.gateway.transaction.Waiter;
 import io.ringleader.gateway.transaction.Waiters;
-import io.ringleader.memcached.Failure;
 import io.ringleader.memcached.TransactionText;
 
 /**
@@ -21,8 +20,7 @@ final class ClientWait {
             "CLIENT_ERROR a transaction with wait or changed needs its reply; send it without noreply\r\n"
                     .getBytes(US_ASCII);
 
-    private static final Failure NO_ROOM =
-            Failure.notApplied("busy, the waiting transactions take all their memory; try again later");
+    private static final String NO_ROOM = "busy, the waiting transactions take all their memory; try again later";
 
     private final ClientServices services;
     private final NodeQueries queries;
@@ -78,7 +76,7 @@ final class ClientWait {
         claim = claim == null ? waiters.budget.claim() : claim;
         claim.shrink(bytesOfClaimedCommands(number));
         if (!claim.growNow(claim.bytes() + Waiters.bytesOf(request.plan()), Budget.ANY)) {
-            outcome.onFailure(NO_ROOM);
+            outcome.onFailure(request.plan().failureWithoutAttempt(NO_ROOM));
             return;
         }
         claimedUntil = Math.max(claimedUntil, number + 1);

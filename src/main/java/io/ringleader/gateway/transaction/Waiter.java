@@ -107,7 +107,9 @@ public final class Waiter {
     }
 
     void onReadFailed(Failure failure) {
-        answer(() -> client.outcome.onFailure(Failure.notApplied(failure.reason())));
+        String reason = failure.reason();
+        Failure error = makesAttempts() ? plan.failureWithoutAttempt(reason) : Failure.notApplied(reason);
+        answer(() -> client.outcome.onFailure(error));
     }
 
     /**

@@ -557,6 +557,18 @@ class WaitingTest {
     }
 
     @Test
+    void aRepeatedRequestWithoutAMajorityIsNotReportedAsNotApplied() {
+        String named = "once a 600\r\nadd free 0 0 2\r\nme";
+        assertThat(new Wait(20_000, named).answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+        cluster.nodes().forEach(cluster::isolate);
+
+        Wait repeated = new Wait(20_000, named);
+
+        assertThat(repeated.answerWithin(1_500 + cluster.options().commandTimeoutMillis))
+                .startsWith("SERVER_ERROR outcome unknown");
+    }
+
+    @Test
     void aValueThatIsNoNumberEndsTheWaitWithItsError() {
         assertThat(new Wait(5_000, "decr lock 1").answerWithin(SOON_MILLIS))
                 .isEqualTo("CLIENT_ERROR cannot increment or decrement non-numeric value of lock");
@@ -587,6 +599,18 @@ class WaitingTest {
         waits.forEach(wait -> wait.connection.close());
         cluster.runMillis(SOON_MILLIS);
         idle(large);
+    }
+
+    @Test
+    void aRepeatedRequestBeyondTheBudgetIsNotReportedAsNotApplied() {
+        String large = store("add", "lock", 0, "x".repeat(16_000));
+        String named = "once a 600\r\n" + store("add", "free", 0, "x".repeat(16_000));
+        assertThat(new Wait(20_000, named).answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+        for (int i = 0; new Wait(20_000, large).answerWithin(10) == null; i++) {
+            assertThat(i).isLessThan(200);
+        }
+
+        assertThat(new Wait(20_000, named).answerWithin(SOON_MILLIS)).startsWith("SERVER_ERROR outcome unknown");
     }
 
     @Test
