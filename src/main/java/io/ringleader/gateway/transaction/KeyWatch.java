@@ -47,16 +47,16 @@ final class KeyWatch implements Encodable, ResultHandler {
         /** An earlier read may show an older item than the client has already seen. */
         private final long firstRead = reads + 1;
 
-        /** Whether a read has left the waiter in the line. */
-        private boolean wasRead;
+        /** Whether a read has shown that the condition does not hold. */
+        private boolean hasFailed;
 
         private Place(Waiter waiter, Condition condition) {
             this.waiter = waiter;
             this.condition = condition;
         }
 
-        boolean wasRead() {
-            return wasRead;
+        boolean hasFailed() {
+            return hasFailed;
         }
 
         void leave() {
@@ -156,11 +156,12 @@ final class KeyWatch implements Encodable, ResultHandler {
     public void onResult(boolean write, long slot, byte[] results, int offset, int end) {
         ResultReader item = ResultReader.first(results, offset, end);
         Place next = null;
-        List<Place> places = placesOfRead();
-        for (Place place : places) {
+        for (Place place : placesOfRead()) {
+            boolean holds = place.condition.holds(item);
+            place.hasFailed |= !holds;
             if (!place.waiter.makesAttempts() && line.contains(place)) {
-                place.waiter.onRead(place.condition.holds(item));
-            } else if (next == null && line.contains(place) && place.condition.holds(item)) {
+                place.waiter.onRead(holds);
+            } else if (next == null && line.contains(place) && holds) {
                 next = place;
             }
         }
@@ -169,7 +170,6 @@ final class KeyWatch implements Encodable, ResultHandler {
         } else if (turn == null && reads >= firstReadOfTurn && line.contains(next)) {
             onChance(next, item);
         }
-        places.forEach(place -> place.wasRead = true);
         endRead();
     }
 

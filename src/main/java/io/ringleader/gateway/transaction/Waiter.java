@@ -84,15 +84,15 @@ public final class Waiter {
     }
 
     /**
-     * Ends the wait. An attempt in flight still gives its own answer. If nothing is known about the conditions yet, the waiter
-     * acts like a request without {@code wait}, so a short wait does not miss a free lock.
+     * Ends the wait. An attempt in flight still gives its own answer. If no condition has failed yet, the waiter
+     * acts like a request without {@code wait}, so a short wait does not miss a free lock, even in a long line.
      */
     public void end() {
         isEnding = true;
         if (places.isEmpty()) {
             return;
         }
-        if (hasAttempted || places.stream().allMatch(KeyWatch.Place::wasRead)) {
+        if (hasAttempted || places.stream().allMatch(KeyWatch.Place::hasFailed)) {
             onVerdict(Vote.NO, null);
         } else if (makesAttempts()) {
             attempt(hasWon -> {});

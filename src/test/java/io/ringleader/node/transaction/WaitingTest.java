@@ -217,6 +217,17 @@ class WaitingTest {
     }
 
     @Test
+    void aShortWaitInALongLineDoesNotMissAConditionThatAlwaysHolds() {
+        other.ask(set("jobs", 0, "100"));
+        cluster.nodes().forEach(node -> cluster.syncDelay(node, 5));
+
+        List<Wait> waits =
+                IntStream.range(0, 20).mapToObj(i -> new Wait(50, "decr jobs 1")).toList();
+
+        assertThat(waits).map(wait -> wait.answerWithin(1_000)).containsOnly("STORED");
+    }
+
+    @Test
     void aWaiterDelaysNoOtherConnection() {
         other.ask(set(elsewhere(), 0, "1"));
         Wait wait = idle(TAKE + "\r\nincr " + elsewhere() + " 1");
