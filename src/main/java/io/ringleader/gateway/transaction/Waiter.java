@@ -133,7 +133,7 @@ public final class Waiter {
         require(!isAnswered && !(isEnding && hasAttempted), "no further attempt begins after the wait has ended");
         hasAttempted = true;
         leavePlaces();
-        all.coordinator.begin(plan, new Coordinator.Client() {
+        Coordinator.Client outcome = new Coordinator.Client() {
             @Override
             public void onVerdict(byte verdict, byte[] refusedKey) {
                 if (verdict == Vote.NO && !isEnding && !all.hasPassed(deadlineNanos)) {
@@ -155,7 +155,9 @@ public final class Waiter {
             public boolean hasGivenUp() {
                 return client.outcome.hasGivenUp();
             }
-        });
+        };
+        // Suppose this process was frozen: the client of an overdue wait has given up.
+        all.coordinator.begin(plan, outcome, Math.min(all.coordinator.clock.monotonicNanos(), deadlineNanos));
     }
 
     /** @param key null if the vote has named no key */

@@ -26,4 +26,9 @@ class WaitingAtANodeTest extends WaitingTest {
     void stopGateway() {
         cluster.stop(node);
     }
+
+    @Override
+    void freezeGateway(long millis) {
+        cluster.pause(node, millis);
+    }
 }

@@ -9,6 +9,7 @@ import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.loop.Clock;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.raft.Raft;
 import java.util.ArrayList;
@@ -54,6 +55,10 @@ class WaitingTest {
 
     void stopGateway() {
         proxy.stop();
+    }
+
+    void freezeGateway(long millis) {
+        proxy.process.standStill(millis * Clock.NANOS_PER_MILLI);
     }
 
     /** A request on a connection of its own. */
@@ -225,6 +230,21 @@ class WaitingTest {
                 IntStream.range(0, 20).mapToObj(i -> new Wait(50, "decr jobs 1")).toList();
 
         assertThat(waits).map(wait -> wait.answerWithin(1_000)).containsOnly("STORED");
+    }
+
+    @Test
+    void aGatewayThatWasFrozenBeginsNoAttemptForAnOldWait() {
+        TextClient client = client();
+        client.ask("version");
+        cluster.world().clogLink(SimCluster.host(leader()), host(), 100);
+        other.ask("delete lock");
+        client.send(request(20, TAKE), answer -> {});
+        cluster.runMillis(10);
+
+        freezeGateway(cluster.options().commandTimeoutMillis + 100);
+        cluster.runMillis(2 * cluster.options().commandTimeoutMillis);
+
+        assertThat(other.value("lock")).isNull();
     }
 
     @Test
