@@ -50,6 +50,9 @@ final class KeyWatch implements Encodable, ResultHandler {
         /** Whether a read has shown that the condition does not hold. */
         private boolean hasFailed;
 
+        /** Whether a read has shown that the condition holds. */
+        private boolean hasHeld;
+
         private Place(Waiter waiter, Condition condition) {
             this.waiter = waiter;
             this.condition = condition;
@@ -129,9 +132,15 @@ final class KeyWatch implements Encodable, ResultHandler {
             isReading = true;
             reads++;
             rivalsLead = 0;
+            missedChances = isCompeting() ? missedChances : 0;
             int partition = all.router.partitionOf(key, 0, key.length);
             all.router.ask(partition, false, this, COMMAND_BYTES + key.length, 0, this, 0);
         }
+    }
+
+    /** Whether a present waiter has had a chance. Otherwise the rivals would give head starts that nobody uses. */
+    private boolean isCompeting() {
+        return turn != null || line.stream().anyMatch(place -> place.hasHeld || place.waiter.hasAttempted());
     }
 
     @Override
@@ -159,6 +168,7 @@ final class KeyWatch implements Encodable, ResultHandler {
         for (Place place : placesOfRead()) {
             boolean holds = place.condition.holds(item);
             place.hasFailed |= !holds;
+            place.hasHeld |= holds;
             if (!place.waiter.makesAttempts() && line.contains(place)) {
                 place.waiter.onRead(holds);
             } else if (next == null && line.contains(place) && holds) {

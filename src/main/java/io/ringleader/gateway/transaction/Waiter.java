@@ -61,6 +61,10 @@ public final class Waiter {
         return plan != null;
     }
 
+    boolean hasAttempted() {
+        return hasAttempted;
+    }
+
     public boolean isAnswered() {
         return isAnswered;
     }

@@ -458,6 +458,21 @@ class WaitingTest {
         assertThat(List.of(greedy, stuck)).allMatch(wait -> wait.answer == null);
     }
 
+    /** The refused waiters leave their gateway with many missed chances, which the greedy waiter cannot use. */
+    @Test
+    void aWaiterWhoseConditionFailsDelaysNoOtherGateway() {
+        other.ask(set("jobs", 0, "0"));
+        idle("decr jobs 100");
+        IntStream.range(0, 20).forEach(any -> idle("decr jobs 1\r\ncheck lock 0"));
+        other.ask("incr jobs 1");
+        cluster.runMillis(2_000);
+        long sentMillis = cluster.nowMillis();
+
+        assertThat(other.ask(request(5_000, "decr jobs 1"))).isEqualTo("STORED");
+
+        assertThat(cluster.nowMillis() - sentMillis).isLessThan(SOON_MILLIS);
+    }
+
     @Test
     void noticesPassARelay() {
         cluster.world().cutBetween(host(), SimCluster.host(leader()));
