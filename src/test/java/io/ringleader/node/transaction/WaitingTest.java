@@ -226,8 +226,9 @@ class WaitingTest {
         other.ask(set("jobs", 0, "100"));
         cluster.nodes().forEach(node -> cluster.syncDelay(node, 5));
 
-        List<Wait> waits =
-                IntStream.range(0, 20).mapToObj(i -> new Wait(50, "decr jobs 1")).toList();
+        List<Wait> waits = IntStream.range(0, 20)
+                .mapToObj(i -> new Wait(50, "decr jobs 1"))
+                .toList();
 
         assertThat(waits).map(wait -> wait.answerWithin(1_000)).containsOnly("STORED");
     }
