@@ -66,7 +66,7 @@ public record Budgets(Limits limits) {
     }
 
     /**
-     * Transactions with {@code wait}, and the commands behind them. Each connection has room for a short one. There is no
+     * Transactions with {@code wait}, and the commands behind them. The size allows a short one for each connection. There is no
      * reserve, because a waiter would hold it for long. {@link #heapBytes} leaves out this budget and {@link #watches}: they live on
      * the spare heap, apart from a quarter, which is well within the share of the garbage collector.
      */
