@@ -25,6 +25,7 @@ import java.util.Set;
  */
 final class RunMerger {
     private static final long PATIENCE_MIN_NANOS = 50 * Clock.NANOS_PER_MILLI;
+    private static final long USUAL_MAX_NANOS = 50 * Clock.NANOS_PER_MILLI;
     /** Short runs begin alone for this time after a collision. */
     private static final long CONTENDED_NANOS = 1_000 * Clock.NANOS_PER_MILLI;
     /** The longest pause after a collision, in the usual times of a run. */
@@ -147,9 +148,9 @@ final class RunMerger {
 
     // ---- what the merged runs report
 
-    /** A single slow run, as during an election, raises the usual time only a little. */
+    /** The usual time has a limit. Suppose one partition is always slow: otherwise all runs would wait for it. */
     void onAllVotes(long tookNanos) {
-        usualNanos = Math.min(tookNanos, patienceNanos());
+        usualNanos = Math.min(tookNanos, USUAL_MAX_NANOS);
     }
 
     void onResults(long bytesPerCommand) {

@@ -120,6 +120,24 @@ class IndependentPipelinesTest {
     }
 
     @Test
+    void aPartitionWithASlowDiskDelaysOtherPipelinesOnlyBriefly() {
+        start(1);
+        int victim = cluster.leaderOf(0);
+        int[] healthy = IntStream.range(0, PARTITIONS)
+                .filter(partition -> cluster.leaderOf(partition) != victim)
+                .toArray();
+        cluster.syncDelay(victim, 320);
+        for (int neighbour = 0; neighbour < NEIGHBOURS; neighbour++) {
+            int first = 100 + 20 * neighbour;
+            sender(sets(i -> cluster.keyOf(i % PARTITIONS, first + i)));
+        }
+        cluster.runMillis(3_000);
+        Sender bystander = sender(sets(i -> cluster.keyOf(healthy[i % healthy.length], i)));
+        cluster.runMillis(500);
+        bystander.requireServedWithin(WAIT_MAX_MILLIS);
+    }
+
+    @Test
     void aValueThatIsTooLargeForARunDelaysOtherPipelinesOnlyBriefly() {
         start(3);
         proxy.client().ask(TextClient.set("large", 0, "v".repeat(70_000)));
