@@ -197,7 +197,8 @@ final class MergedRun implements TwoPhaseCommit.Owner {
             int[] own = new int[run.plan.partitions().length];
             for (int i = 0; i < own.length; i++) {
                 int participant = participantOf(run.plan, i);
-                int index = attempt.votes.isMissing(participant) ? 0 : first[participant] - before[participant];
+                boolean stopsAll = attempt.votes.isMissing(participant) || attempt.votes.hasNothing(participant);
+                int index = stopsAll ? 0 : first[participant] - before[participant];
                 own[i] = index >= 0 && index < run.plan.commandsOf(i) ? index : Run.NO_OBSTACLE;
                 before[participant] += run.plan.commandsOf(i);
             }

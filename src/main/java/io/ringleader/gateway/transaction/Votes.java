@@ -89,6 +89,11 @@ final class Votes {
         return asked[participant] && ballot.isMissing(participant);
     }
 
+    /** Whether the participant knows nothing of the attempt, for example because its disks were too full for the PREPARE. */
+    boolean hasNothing(int participant) {
+        return asked[participant] && ballot.vote(participant) == Vote.NOTHING;
+    }
+
     boolean mayHoldKeys(int participant) {
         return asked[participant] && ballot.mayHoldKeys(participant);
     }

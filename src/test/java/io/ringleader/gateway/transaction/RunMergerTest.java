@@ -232,6 +232,27 @@ class RunMergerTest {
     }
 
     @Test
+    void aPartitionWithFullDisksStopsOnlyItsOwnMembers() {
+        send(first, 0, 0);
+        send(wide, 2, 1);
+        String replies = send(narrow, 1, 0);
+        String heard = "";
+        for (int millis = 0; millis < 100 && heard.isEmpty(); millis++) {
+            Asked asked = side.asked.poll();
+            if (asked != null && asked.request().partition() == 1) {
+                side.fail(asked, BatchResult.Status.DISK_FULL);
+            } else if (asked != null && asked.op() == Op.INCR) {
+                side.answer(asked, Result.NOT_FOUND);
+            } else if (asked != null) {
+                agree(asked);
+            }
+            side.world.runMillis(1);
+            heard = narrow.heard();
+        }
+        assertThat(heard).isEqualTo(replies);
+    }
+
+    @Test
     void manyMembersGoOnWithoutOneThatHasMetAnObstacle() {
         send(first, 0, 0);
         send(wide, 2, 0);
