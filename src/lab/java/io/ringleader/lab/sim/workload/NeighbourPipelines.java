@@ -12,8 +12,7 @@ import java.util.Random;
  */
 final class NeighbourPipelines extends PausingClients<SimCluster> {
     private static final int GROUPS = 2;
-    private static final int NEIGHBOURS = 4;
-    private static final int KEYS = 4;
+    private static final int NEIGHBOURS = 6;
     private static final int COMMANDS_MAX = 10;
 
     private final Neighbour[][] groups = new Neighbour[GROUPS][NEIGHBOURS];
@@ -24,15 +23,18 @@ final class NeighbourPipelines extends PausingClients<SimCluster> {
 
     NeighbourPipelines(SimCluster cluster, Random random) {
         super(cluster, random, GROUPS);
-        pauseMaxMillis = 300;
+        pauseMaxMillis = 150;
     }
 
     /** After an error, the values of its counters are unknown, so a new client with new keys takes its place. */
     private final class Neighbour {
         final int number = ++lastNumber;
         final TextClient connection;
-        /** By key: the value after all commands that were sent; 0 if the key was not set yet. */
-        final long[] values = new long[KEYS];
+        /**
+         * By key: the value after all commands that were sent; 0 if the key was not set yet. With so few keys, a client often
+         * does not need the slow partition of its neighbour.
+         */
+        final long[] values = new long[2 + random.nextInt(2)];
 
         boolean hasFailed;
 
@@ -44,9 +46,9 @@ final class NeighbourPipelines extends PausingClients<SimCluster> {
             StringBuilder pipeline = new StringBuilder();
             for (int left = 3 + random.nextInt(COMMANDS_MAX); left > 0; left--) {
                 boolean isLast = left == 1;
-                int place = random.nextInt(KEYS);
+                int place = random.nextInt(values.length);
                 String key = "neighbour" + number + "." + place;
-                boolean isShared = random.nextInt(COMMANDS_MAX) == 0;
+                boolean isShared = random.nextInt(2 * COMMANDS_MAX) == 0;
                 boolean isIncr = !isShared && values[place] > 0;
                 if (isShared) {
                     pipeline.append(TextClient.set("neighbours", 0, "1"));

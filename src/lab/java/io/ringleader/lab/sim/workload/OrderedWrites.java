@@ -22,11 +22,15 @@ import java.util.stream.IntStream;
  *
  * <p>With {@code --order key}, the writer sends {@code mn} between two changes, unless one of them is a transaction.
  *
- * <p>The writer begins a row of new keys after a lost connection, and before its appends would exceed the largest value.
+ * <p>The writer begins a row of new keys now and then, after a lost connection, and before its appends would exceed the largest value.
  */
 final class OrderedWrites extends PausingClients<SimCluster> {
     private static final int KEYS = 7;
     private static final int ROUNDS_MAX = 3;
+    private static final int LOOK_MAX_MILLIS = 10;
+    /** On average. */
+    private static final int BURSTS_PER_ROW = 16;
+
     private static final int WRITER = 0;
     private static final int READER = 1;
 
@@ -50,11 +54,15 @@ final class OrderedWrites extends PausingClients<SimCluster> {
         int stored;
         int rounds;
 
-        /** Each kind of change may follow each kind, and often follows itself. */
+        /**
+         * Half of the rows have only one kind of change. Suppose such changes could overtake each other: a mixed row would
+         * hide this, because it becomes a run.
+         */
         Row(int number, Random random) {
             this.number = number;
+            boolean isUniform = random.nextBoolean();
             while (changes.size() < KEYS) {
-                boolean repeats = !changes.isEmpty() && random.nextBoolean();
+                boolean repeats = !changes.isEmpty() && (isUniform || random.nextBoolean());
                 changes.add(repeats ? changes.get(changes.size() - 1) : Draws.pick(random, Change.values()));
             }
         }
@@ -83,8 +91,11 @@ final class OrderedWrites extends PausingClients<SimCluster> {
     @Override
     void begin(int client) {
         if (client == READER) {
-            read(row, row.isReady() ? KEYS - 1 : -1, 0);
-        } else if (row.isReady() && hasRoomForBurst() && !clients[WRITER].isClosed()) {
+            read(row, row.isReady() ? KEYS - 1 : -1, 0, () -> rest(READER));
+        } else if (row.isReady()
+                && hasRoomForBurst()
+                && random.nextInt(BURSTS_PER_ROW) > 0
+                && !clients[WRITER].isClosed()) {
             write(clients[WRITER]);
         } else {
             beginRow(reconnect(WRITER, cluster.anyServer(random)));
@@ -122,7 +133,19 @@ final class OrderedWrites extends PausingClients<SimCluster> {
             }
         }
         writer.sendOnly(burst.toString());
-        writer.send("get " + row.key(0), done -> rest(WRITER));
+        // A second reader looks at the row while the writes are in flight.
+        int[] unfinished = {2};
+        Runnable onFinished = () -> {
+            if (--unfinished[0] == 0) {
+                rest(WRITER);
+            }
+        };
+        writer.send("get " + row.key(0), done -> onFinished.run());
+        Row written = row;
+        cluster.world()
+                .after(
+                        random.nextInt(LOOK_MAX_MILLIS),
+                        () -> read(written, 1 + random.nextInt(KEYS - 1), 0, onFinished));
     }
 
     private boolean needsBarrierBehind(int place) {
@@ -153,9 +176,9 @@ final class OrderedWrites extends PausingClients<SimCluster> {
 
     // ---- the reader
 
-    private void read(Row of, int place, int least) {
+    private void read(Row of, int place, int least, Runnable then) {
         if (place < 0) {
-            rest(READER);
+            then.run();
             return;
         }
         int reader = random.nextInt(readers.length);
@@ -167,9 +190,9 @@ final class OrderedWrites extends PausingClients<SimCluster> {
                 if (place == 0) {
                     coverage.saw(Sight.ROW_READ);
                 }
-                read(of, place - 1, requireAtLeast(least, of, place, TextClient.valueOf(answer)));
+                read(of, place - 1, requireAtLeast(least, of, place, TextClient.valueOf(answer)), then);
             } else {
-                rest(READER);
+                then.run();
             }
         });
     }
