@@ -80,8 +80,7 @@ final class MergedRun implements TwoPhaseCommit.Owner {
         if (remaining.isEmpty()) {
             return;
         }
-        // Suppose a member has given up, so that the router has dropped the PREPARE: the other members must get no
-        // error.
+        // If the router has dropped the PREPARE because one member has given up, the others get no error.
         if (attempt.hasOnePhase() && attempt.failure().isPresent() && (members.size() == 1 || votes.isUncertain())) {
             takeAll().forEach(run -> run.fail(attempt.failure().get(), votes.isUncertain()));
         } else if (votes.outcome() == Outcome.COMMITTED) {
@@ -115,8 +114,7 @@ final class MergedRun implements TwoPhaseCommit.Owner {
             if (!Arrays.asList(own).contains(null)) {
                 run.onResults(own);
             } else if (!attempt.isPreparing()) {
-                // The reply of a participant was lost, and with it the results of its commands. The coordinator tried
-                // to
+                // A participant's reply was lost, and with it the results of its commands. The coordinator tried to
                 // withdraw the run, but another node had already asked for the outcome.
                 run.fail("the answer of a partition was lost", true);
             }

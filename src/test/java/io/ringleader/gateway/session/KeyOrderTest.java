@@ -10,6 +10,7 @@ import io.ringleader.memcached.BinaryPackets;
 import io.ringleader.node.Bank;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
+import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.Vote;
@@ -298,6 +299,16 @@ class KeyOrderTest {
         side.answer(only(false, 0), Result.MISS);
         assertThat(client.heard()).isEqualTo("END\r\n");
         assertThat(client.closing).isTrue();
+    }
+
+    @Test
+    void aWriteWithNoreplyIsRepeatedEvenIfALaterWriteHasFailed() {
+        says("delete " + key + " noreply", "delete " + other + " noreply");
+        take(true, 0);
+        side.fail(take(true, 1), Status.DISK_FULL);
+        side.world.runUntil(() -> !side.asked.isEmpty(), 2 * ClientSide.ATTEMPT_MILLIS);
+        assertThat(CommandBatch.commandCount(only(true, 0).request().bytes(), 0))
+                .isOne();
     }
 
     @Test
