@@ -5,6 +5,8 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.check.Answers;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Scene;
+import io.ringleader.lab.sim.fault.Trouble;
+import java.util.List;
 
 /** Checks that no waiter misses a condition that keeps holding. */
 record WaitTimes(Scene scene, Answers.Load load) {
@@ -30,12 +32,12 @@ record WaitTimes(Scene scene, Answers.Load load) {
     void requireInTime(int server, long sinceMillis, String what) {
         SimCluster cluster = scene.cluster();
         long millis = cluster.nowMillis() - sinceMillis;
-        boolean isExcused =
-                scene.harmAt(server, sinceMillis - UNREST_MILLIS).stream().anyMatch(each -> each.is(Fault.Trait.LATE));
+        List<Trouble> harm = scene.harmAt(server, sinceMillis - UNREST_MILLIS);
+        boolean isExcused = harm.stream().anyMatch(each -> each.is(Fault.Trait.LATE));
         if (millis > answerMaxMillis() && !isExcused) {
             throw cluster.failure(FailureKind.LIVENESS, "A waiter misses its condition for " + millis + " ms: " + what);
         }
-        if (millis > NOTICE_MILLIS + SYNCS * load.syncMillis() && isCalmSince(sinceMillis)) {
+        if (millis > NOTICE_MILLIS + SYNCS * load.syncMillis() && load.keepsUp() && harm.isEmpty()) {
             cluster.reportTiming("A waiter wakes late", millis + " ms: " + what);
         }
     }
