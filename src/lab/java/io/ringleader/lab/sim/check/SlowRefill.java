@@ -4,8 +4,11 @@ import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.raft.Raft;
+import io.ringleader.ring.Ring;
+import io.ringleader.store.item.Item;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /**
  * Gives one node of a cluster at rest a new disk twice: first behind fast links, and then behind links of little bandwidth.
@@ -57,11 +60,33 @@ public final class SlowRefill {
         boolean areStored = true;
         for (int i = 0; i < 2 * ITEMS && areStored; i++) {
             String key = cluster.keyOf(partition, i % ITEMS);
-            areStored =
-                    client.ask(TextClient.set(key, 0, "v".repeat(VALUE_BYTES))).equals("STORED");
+            areStored = (i >= ITEMS || hasRoomFor(key))
+                    && client.ask(TextClient.set(key, 0, "v".repeat(VALUE_BYTES)))
+                            .equals("STORED");
         }
         client.close();
         return areStored;
+    }
+
+    /**
+     * Returns whether a new large item fits beside the durable items on each node of the partition. The large items are
+     * durable too, and alone they nearly fill the memory of a small cache.
+     */
+    private boolean hasRoomFor(String key) {
+        long roomBytes = cluster.config().limits().memoryBytes() - Item.sizeBytes(key.length(), VALUE_BYTES);
+        Ring ring = cluster.ring().ring();
+        return ring.replicas(partition).stream().allMatch(id -> durableBytesOn(id, ring) <= roomBytes);
+    }
+
+    /** Takes the largest replica of each partition, because a follower may not have applied the last write yet. */
+    private long durableBytesOn(int id, Ring ring) {
+        return IntStream.range(0, ring.partitions())
+                .filter(each -> ring.replicas(each).contains(id))
+                .mapToLong(each -> ring.replicas(each).stream()
+                        .filter(cluster::isUp)
+                        .mapToLong(replica -> cluster.probe(replica).durableBytes(each))
+                        .reduce(0, Math::max))
+                .sum();
     }
 
     /** Returns how many bytes the other nodes have sent until the node votes again. */
