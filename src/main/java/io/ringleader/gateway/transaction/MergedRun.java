@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * One attempt for the runs of one or more clients, its <em>members</em>. The partitions see a single run, which has the commands
  * of one member after the other. This class gives each member its own outcome, which needs only the answers of the
- * member's own partitions. If the attempt dies, the members try again, except those that have met a lasting obstacle.
+ * member's own partitions. If the attempt dies, the members try again, unless they have met a lasting obstacle.
  */
 final class MergedRun implements TwoPhaseCommit.Owner {
     // An obstacle lasts if so many attempts in a row have met it. A shared attempt has more keys, and collides more
@@ -185,7 +185,7 @@ final class MergedRun implements TwoPhaseCommit.Owner {
         return isCause(run) && (run.plan.followsCut() || run.sameObstacles() >= lasting);
     }
 
-    /** Tells the remaining members their obstacles, and takes out those that no longer wait for a vote. */
+    /** Tells the remaining members their obstacles, and takes out each member that no longer waits for a vote. */
     private List<Run> takeLeaving() {
         int[] first = attempt.votes.obstacles();
         int[] before = new int[first.length];

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Group commit for runs: those that arrive while a run is in flight become the next {@link MergedRun}.
+ * Group commit for runs: the runs that arrive while a run is in flight become the next {@link MergedRun}.
  * So they share their entries in the logs, and cannot abort each other. After a collision with another gateway, the next
  * merged run begins after a random pause.
  *
