@@ -96,6 +96,11 @@ public final class ProxyState {
                 .toList();
     }
 
+    /** Returns the last transaction of each node or proxy that came before this time, and has left the queue without locks. */
+    public List<TransactionId> lastFormerWaitersBefore(long timeMillis) {
+        return transactions.lastFormerWaitersBefore(timeMillis);
+    }
+
     /** Returns whether the entries of transactions of all earlier incarnations are stale. */
     public boolean hasSeen(TransactionId id) {
         return duplicates.incarnationOf(ChannelIds.of(id.node(), true, 0)) >= id.incarnation();

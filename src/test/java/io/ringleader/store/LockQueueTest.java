@@ -14,6 +14,7 @@ import io.ringleader.store.transaction.LockBans;
 import io.ringleader.store.transaction.LockQueue;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -158,6 +159,19 @@ class LockQueueTest {
         here.queue(20, part("k").absent());
         here.tell(Op.COMMIT, 10);
         assertThat(here.tell(Op.WITHDRAW, 20)).isEqualTo("BUSY");
+    }
+
+    @Test
+    void aPartitionForgetsItsFormerWaitersUpToANumberAndNoOtherRecord() {
+        here.queue(20, part("k").absent());
+        here.tell(Op.SETTLE, 25); // its PREPARE may still arrive
+        here.queue(30, part("k").absent());
+        here.queue(40, part("k").absent());
+        here.tell(Op.COMMIT, 10);
+        here.forgetFormerWaiters(30);
+        assertThat(Stream.of(10, 20, 30, 40).map(number -> here.tell(Op.WITHDRAW, number)))
+                .containsExactly("COMMITTED", "NOTHING", "NOTHING", "BUSY");
+        assertThat(here.queue(25, set("other", "25"))).isEqualTo("BUSY");
     }
 
     @Test

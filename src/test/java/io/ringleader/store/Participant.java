@@ -190,6 +190,10 @@ public final class Participant {
         entry(out -> TransactionCommands.forget(out, id(number), allLower));
     }
 
+    void forgetFormerWaiters(long lastNumber) {
+        entry(out -> TransactionCommands.forgetFormerWaiters(out, id(lastNumber)));
+    }
+
     private String entry(Consumer<ByteWriter> command) {
         apply(CommandBatch.TRANSACTION_CHANNELS + COORDINATOR, 1, command);
         ResultReader reader = firstResult();

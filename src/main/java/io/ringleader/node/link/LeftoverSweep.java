@@ -5,6 +5,7 @@ import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.gateway.transaction.TransactionHolds;
 import io.ringleader.mark.Marks;
+import io.ringleader.net.peer.ClusterVersion;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;
@@ -21,7 +22,8 @@ import java.util.function.IntPredicate;
 
 /**
  * Frees the results, holds and records that vanished proxies have left in the partitions that this node leads. The store loop
- * sweeps the results and holds once in each command timeout.
+ * sweeps the results and holds once in each command timeout. It also sweeps the {@linkplain #forgetFormerWaiters former waiters}
+ * of all gateways.
  *
  * <p>A leader frees the results of a channel by proposing an empty batch in the proxy's name, with the channel's next number.
  * The channel itself stays, so no batch can take effect twice. Suppose batch 7 of a channel has large results, and two sweeps
@@ -47,6 +49,7 @@ final class LeftoverSweep {
     private final RaftHost replicas;
     private final Router router;
     private final IntPredicate isOfNode;
+    private final ClusterVersion version;
     private final long limitBytes;
     private final long timeoutMillis;
 
@@ -60,6 +63,7 @@ final class LeftoverSweep {
             RaftHost replicas,
             Router router,
             IntPredicate isOfNode,
+            ClusterVersion version,
             long limitBytes,
             long timeoutMillis) {
         this.env = env;
@@ -67,6 +71,7 @@ final class LeftoverSweep {
         this.replicas = replicas;
         this.router = router;
         this.isOfNode = isOfNode;
+        this.version = version;
         this.limitBytes = limitBytes;
         this.timeoutMillis = timeoutMillis;
     }
@@ -81,9 +86,24 @@ final class LeftoverSweep {
             state.holdersExpiredAt(oldMillis).stream()
                     .filter(holder -> TransactionHolds.isOfSession(holder, 0)) // a backup releases its own hold
                     .forEach(holder -> askIfLeading(partition, out -> TransactionCommands.hold(out, holder, 0)));
+            if (version.get() >= TransactionCommands.FORMER_WAITERS_VERSION) {
+                forgetFormerWaiters(partition, state, oldMillis - timeoutMillis);
+            }
         }
         candidates.stream().filter(previousCandidates::contains).forEach(this::proposeIfLeading);
         previousCandidates = candidates;
+    }
+
+    /**
+     * Forgets the transactions that have left the queue for locks without a YES, and whose clients have had their reply. Usually
+     * the coordinator's next PREPARE does this. But a PREPARE forgets only the transactions before the coordinator's oldest
+     * unfinished transaction, which stays unfinished as long as one of its partitions has no majority.
+     */
+    private void forgetFormerWaiters(int partition, ProxyState state, long beforeMillis) {
+        for (TransactionId last : state.lastFormerWaitersBefore(beforeMillis)) {
+            Marks.reached("a node wants to forget former waiters");
+            askIfLeading(partition, out -> TransactionCommands.forgetFormerWaiters(out, last));
+        }
     }
 
     /**

@@ -4,6 +4,7 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.gateway.BatchRequest;
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.Clock;
+import io.ringleader.net.peer.ClusterVersion;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.RaftHost;
@@ -38,15 +39,14 @@ public final class ProxyLeftovers {
     /** The channels whose last proposed batch was cut to nothing, with the number of this batch. */
     private final Map<Channel, Long> emptied = new HashMap<>();
 
-    private boolean isStarted;
-
     public ProxyLeftovers(
             ClusterConfig config,
             Environment env,
             StoreHost stores,
             RaftHost replicas,
             Router router,
-            IntPredicate isOfNode) {
+            IntPredicate isOfNode,
+            ClusterVersion version) {
         this.env = env;
         this.isOfNode = isOfNode;
         long limitBytes = config.limits().proxyStateMaxBytes();
@@ -54,16 +54,13 @@ public final class ProxyLeftovers {
         sweepNanos = timeoutMillis * Clock.NANOS_PER_MILLI;
         results = new ResultLimit(env.storeLoop(), stores, limitBytes);
         transactions = new TransactionLimit(env, stores, replicas, limitBytes);
-        sweep = new LeftoverSweep(env, stores, replicas, router, isOfNode, limitBytes, timeoutMillis);
+        sweep = new LeftoverSweep(env, stores, replicas, router, isOfNode, version, limitBytes, timeoutMillis);
     }
 
-    /** Begins to measure and to sweep. A node that accepts no links needs this only when a peer passes on a proxy's batch. */
+    /** Begins to measure and to sweep. */
     public void start() {
-        if (!isStarted) {
-            isStarted = true;
-            tick();
-            limitRefusals();
-        }
+        tick();
+        limitRefusals();
     }
 
     private void tick() {
@@ -85,7 +82,6 @@ public final class ProxyLeftovers {
         if (!ChannelIds.mayBeProxy(sender) || isOfNode.test(sender)) {
             return Optional.of(write);
         }
-        start();
         BatchRequest admitted = results.cut(write);
         if (ChannelIds.isOfTransactions(write.channelId())) {
             admitted = transactions.admit(admitted, !results.isOverfull());

@@ -102,6 +102,11 @@ public final class TransactionRecord {
         return state == State.PREPARED || state == State.WAITING;
     }
 
+    /** Whether the transaction has left the queue without the vote YES. Its only PREPARE has arrived, so it gets no other vote. */
+    boolean isFormerWaiter() {
+        return state == State.REFUSED && hasStartTime();
+    }
+
     PartReader readParts() {
         return new PartReader().reset(parts, 0, parts.length);
     }

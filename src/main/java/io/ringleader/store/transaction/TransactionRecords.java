@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The records of one participant, in the order of their ids. A busy partition adds and forgets thousands of records per
@@ -57,13 +58,12 @@ final class TransactionRecords {
             records[--count] = null;
         }
 
-        /** Removes the finished records with numbers below {@code oldest}. */
-        void forgetFinished(long oldest, boolean alsoCommitted) {
+        /** Removes the matching records with numbers below {@code oldest}. */
+        void removeIf(long oldest, Predicate<TransactionRecord> isNeedless) {
             int kept = 0;
             int next = 0;
             for (; next < count && numbers[next] < oldest; next++) {
-                State state = records[next].state;
-                if (records[next].isOpen() || (state == State.COMMITTED && !alsoCommitted)) {
+                if (!isNeedless.test(records[next])) {
                     numbers[kept] = numbers[next];
                     records[kept++] = records[next];
                 }
@@ -115,12 +115,32 @@ final class TransactionRecords {
                 .iterator();
         while (found.hasNext()) {
             Map.Entry<TransactionId, OfProcess> each = found.next();
-            boolean isEarlier = each.getKey().incarnation() < id.incarnation();
-            each.getValue().forgetFinished(isEarlier ? Long.MAX_VALUE : oldest, !isEarlier);
+            if (each.getKey().incarnation() < id.incarnation()) {
+                each.getValue().removeIf(Long.MAX_VALUE, record -> record.state == State.REFUSED);
+            } else {
+                each.getValue().removeIf(oldest, record -> !record.isOpen());
+            }
             if (each.getValue().count == 0) {
                 found.remove();
             }
         }
+    }
+
+    /** Forgets the former waiters of the same coordinator and incarnation, up to the number of this id. */
+    void forgetFormerWaiters(TransactionId last) {
+        processes.computeIfPresent(processOf(last), (id, process) -> {
+            process.removeIf(last.number() + 1, TransactionRecord::isFormerWaiter);
+            return process.count == 0 ? null : process;
+        });
+    }
+
+    /** Returns the matching record with the highest number, for each incarnation of each coordinator that has such a record. */
+    List<TransactionId> lastOfEachProcess(Predicate<TransactionRecord> matches) {
+        return processes.values().stream()
+                .flatMap(
+                        each -> Arrays.stream(each.records, 0, each.count).filter(matches).reduce((a, b) -> b).stream())
+                .map(record -> record.id)
+                .toList();
     }
 
     boolean isEmpty() {

@@ -152,7 +152,7 @@ public final class Transactions {
             case Op.ABORT -> abort(id, true);
             case Op.WITHDRAW -> abort(id, false);
             case Op.SETTLE -> settle(id);
-            case Op.FORGET -> forget(id, buffer[at + TransactionId.BYTES] != 0);
+            case Op.FORGET -> forget(id, buffer, at);
             default -> throw new IllegalStateException(Op.name(c.op()) + " is no entry of a transaction.");
         };
         ResultWriter.vote(results, vote, NO_PART);
@@ -412,9 +412,11 @@ public final class Transactions {
         return Vote.YES;
     }
 
-    private byte forget(TransactionId id, boolean allLower) {
+    private byte forget(TransactionId id, byte[] buffer, int at) {
         TransactionRecord record = records.get(id);
-        if (allLower) {
+        if (TransactionCommands.isAboutFormerWaiters(buffer, at)) {
+            records.forgetFormerWaiters(id);
+        } else if (buffer[at + TransactionId.BYTES] != 0) {
             records.forgetFinished(id, id.number() + 1);
         } else if (record != null && record.state == State.COMMITTED) {
             records.remove(id);
@@ -716,6 +718,11 @@ public final class Transactions {
         return records.all().stream()
                 .filter(record -> record.state == State.REFUSED && record.timeMillis < timeMillis)
                 .map(record -> record.id);
+    }
+
+    /** Returns the last {@linkplain TransactionRecord#isFormerWaiter former waiter} of each process that came before this time. */
+    public List<TransactionId> lastFormerWaitersBefore(long timeMillis) {
+        return records.lastOfEachProcess(record -> record.isFormerWaiter() && record.timeMillis < timeMillis);
     }
 
     // ---- assertions
