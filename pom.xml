@@ -132,7 +132,7 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
       <version>${gson.version}</version>
-      <!-- the controller talks to Kubernetes, and the lab to a browser -->
+      <!-- only for the HTTP port, the commands and the lab -->
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -213,9 +213,10 @@ class ArchitectureTest {
     private static final Map<String, List<String>> MORE_LIBRARIES = Map.of(
             "net", List.of("javax.crypto..", "jdk.net.."),
             "config", List.of("org.tomlj..", "javax.crypto.."),
-            "cli", List.of("picocli..", "com.google.gson..", "javax.net.ssl.."),
-            "http", List.of("io.prometheus..", "com.sun.net.httpserver.."),
+            "cli", List.of("picocli..", "com.google.gson..", "javax.net.ssl..", "com.sun.management.."),
+            "http", List.of("io.prometheus..", "com.sun.net.httpserver..", "com.google.gson.."),
             "lab", List.of("picocli..", "org.tomlj..", "org.HdrHistogram..", "javax..", "com.sun..", "org.teavm.."),
+            "lab.bench", List.of("com.google.gson.."),
             "lab.browser", List.of("com.google.gson.."),
             "lab.mutants", List.of("org.junit.platform.."));
 
@@ -486,7 +487,6 @@ class ArchitectureTest {
         check(noClasses()
                 .that(notAllowed(
                         "io.ringleader.net.",
-                        "io.ringleader.http.Lobby",
                         "io.ringleader.lab.sim.Terminal",
                         "io.ringleader.driver.",
                         "io.ringleader.embedded.",

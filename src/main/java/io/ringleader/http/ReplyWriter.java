@@ -7,7 +7,7 @@ import java.io.OutputStream;
 
 /** Sends the reply to one request. If the client reads slowly, the calling thread waits. */
 final class ReplyWriter {
-    static final long STUCK_NANOS = 30_000_000_000L;
+    private static final long STUCK_NANOS = 30_000_000_000L;
 
     private final HttpExchange exchange;
     private final Clock clock;

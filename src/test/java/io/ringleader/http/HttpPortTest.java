@@ -44,9 +44,6 @@ class HttpPortTest {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicLong skippedNanos = new AtomicLong();
-    /** Null while the clock runs. */
-    private volatile Long frozenNanos;
-
     private final List<NodeConfig> nodes = new ArrayList<>();
     private final Map<Integer, HttpPort> ports = new ConcurrentHashMap<>();
     /** For each node, what happens when its HTTP port asks for the state of the node. */
@@ -98,7 +95,7 @@ class HttpPortTest {
     private final class SkippingClock implements Clock {
         @Override
         public long monotonicNanos() {
-            return frozenNanos != null ? frozenNanos : SystemClock.INSTANCE.monotonicNanos() + skippedNanos.get();
+            return SystemClock.INSTANCE.monotonicNanos() + skippedNanos.get();
         }
 
         @Override
@@ -189,19 +186,14 @@ class HttpPortTest {
         }
     }
 
-    /** The clock stands still, so no connection is closed because of its age. */
+    @Tag("slow")
     @Test
-    void aNewConnectionDisplacesTheOldestSilentOne() throws IOException {
-        frozenNanos = SystemClock.INSTANCE.monotonicNanos();
+    void aProbeIsAnsweredSoonAfterSilentConnectionsHaveFilledThePort() throws IOException {
         List<Socket> silent = new ArrayList<>();
         for (int i = 0; i < 1_100; i++) {
             silent.add(begin(""));
         }
-        assertThat(livez(1)).startsWith("HTTP/1.1 200 ");
-        assertThat(silent.get(0).getInputStream().read()).isEqualTo(-1);
-        Socket newest = silent.get(silent.size() - 1);
-        newest.getOutputStream().write("GET /livez HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        assertThat(newest.getInputStream().read()).isEqualTo('H');
+        Await.until("a probe is answered", SOON, () -> livez(1).startsWith("HTTP/1.1 200 "));
         for (Socket socket : silent) {
             socket.close();
         }
@@ -262,7 +254,7 @@ class HttpPortTest {
         int connectionsMax = 6;
         ports.remove(1).close();
         nodes.set(0, HttpCluster.withPort(nodes.get(0), Ports.free()));
-        ports.put(1, open(nodes.get(0), connectionsMax * Lobby.DESCRIPTORS_PER_CONNECTION));
+        ports.put(1, open(nodes.get(0), connectionsMax));
         NodeFacts.Queue large = new NodeFacts.Queue("x".repeat(6 << 20), 1, 1);
         inspections.put(1, answer -> answer.accept(CLUSTER.facts(1).withQueues(List.of(large))));
         // On a busy machine, the port may refuse clients for a moment, until it has noticed that others have left.

@@ -1,5 +1,8 @@
 package io.ringleader.lab.bench;
 
+import com.google.gson.GsonBuilder;
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -115,49 +118,43 @@ public record BenchResult(
 
     /** One JSON object. */
     public String asJson(double cpuSecondsPerMillion) {
-        StringJoiner json = new StringJoiner(",\n  ", "{\n  ", "\n}\n");
-        json.add("\"command\": " + quoted(options.asCommand()));
-        json.add("\"protocol\": " + quoted(options.protocol().toString()));
-        json.add("\"connections\": " + options.connections());
-        json.add("\"pipeline\": " + options.pipeline());
-        json.add("\"rate_per_second\": " + number(options.ratePerSecond()));
-        json.add("\"seconds\": " + number(options.seconds()));
-        json.add("\"get\": " + json(gets));
-        json.add("\"set\": " + json(sets));
-        StringJoiner ends = new StringJoiner(", ", "{", "}");
-        kinds.forEach((kind, count) -> ends.add(quoted(kind.name().toLowerCase(Locale.ROOT)) + ": " + count));
-        json.add("\"ends\": " + ends);
-        json.add("\"errors\": " + errors());
-        StringJoiner said = new StringJoiner(", ", "[", "]");
-        texts.forEach(text -> said.add(quoted(text)));
-        json.add("\"error_texts\": " + said);
-        json.add("\"generator_cpu_seconds\": " + number(generatorCpuSeconds));
-        json.add("\"server_cpu_seconds_per_million\": "
-                + (Double.isNaN(cpuSecondsPerMillion) ? "null" : number(cpuSecondsPerMillion)));
-        return json.toString();
+        Map<String, Long> ends = new LinkedHashMap<>();
+        kinds.forEach((kind, count) -> ends.put(kind.name().toLowerCase(Locale.ROOT), count));
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("command", options.asCommand());
+        json.put("protocol", options.protocol().toString());
+        json.put("connections", options.connections());
+        json.put("pipeline", options.pipeline());
+        json.put("rate_per_second", new BigDecimal(number(options.ratePerSecond())));
+        json.put("seconds", new BigDecimal(number(options.seconds())));
+        json.put("get", json(gets));
+        json.put("set", json(sets));
+        json.put("ends", ends);
+        json.put("errors", errors());
+        json.put("error_texts", texts);
+        json.put("generator_cpu_seconds", new BigDecimal(number(generatorCpuSeconds)));
+        json.put(
+                "server_cpu_seconds_per_million",
+                Double.isFinite(cpuSecondsPerMillion) ? new BigDecimal(number(cpuSecondsPerMillion)) : null);
+        return new GsonBuilder()
+                        .setPrettyPrinting()
+                        .serializeNulls()
+                        .disableHtmlEscaping()
+                        .create()
+                        .toJson(json) + "\n";
     }
 
-    private static String json(Latencies of) {
-        StringJoiner json = new StringJoiner(", ", "{", "}");
-        json.add("\"count\": " + of.count()).add("\"per_second\": " + number(of.perSecond()));
-        json.add("\"mean_us\": " + micros(of.meanNanos())).add("\"p50_us\": " + micros(of.p50Nanos()));
-        json.add("\"p90_us\": " + micros(of.p90Nanos())).add("\"p99_us\": " + micros(of.p99Nanos()));
-        json.add("\"p99_9_us\": " + micros(of.p999Nanos())).add("\"max_us\": " + micros(of.maxNanos()));
-        return json.toString();
-    }
-
-    private static String quoted(String text) {
-        StringBuilder quoted = new StringBuilder("\"");
-        for (char c : text.toCharArray()) {
-            if (c == '"' || c == '\\') {
-                quoted.append('\\').append(c);
-            } else if (c < ' ') {
-                quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-            } else {
-                quoted.append(c);
-            }
-        }
-        return quoted.append('"').toString();
+    private static Map<String, Number> json(Latencies of) {
+        Map<String, Number> json = new LinkedHashMap<>();
+        json.put("count", of.count());
+        json.put("per_second", new BigDecimal(number(of.perSecond())));
+        json.put("mean_us", new BigDecimal(micros(of.meanNanos())));
+        json.put("p50_us", new BigDecimal(micros(of.p50Nanos())));
+        json.put("p90_us", new BigDecimal(micros(of.p90Nanos())));
+        json.put("p99_us", new BigDecimal(micros(of.p99Nanos())));
+        json.put("p99_9_us", new BigDecimal(micros(of.p999Nanos())));
+        json.put("max_us", new BigDecimal(micros(of.maxNanos())));
+        return json;
     }
 
     private static String name(AnswerKind kind) {

@@ -1,10 +1,8 @@
 package io.ringleader.cli.serve;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.ringleader.config.ClusterConfig;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
+import java.lang.management.ManagementFactory;
 
 /**
  * How many files and sockets a node may have open ({@code ulimit -n}), and how many of them are reserved for the log,
@@ -16,9 +14,6 @@ import java.util.List;
  *     moment
  */
 record Descriptors(long max, long reserved, long passing) {
-    private static final Path LIMITS = Path.of("/proc/self/limits");
-    private static final String OPEN_FILES = "Max open files";
-
     /**
      * This many descriptors are reserved for libraries, the log, directories and listening sockets. An idle node in a
      * cluster of three nodes needs about 20 of them.
@@ -53,26 +48,10 @@ record Descriptors(long max, long reserved, long passing) {
         return new Descriptors(max, OWN + PER_PEER * peers + PER_SOCKET_LOOP * socketLoops + passing, passing);
     }
 
-    /**
-     * Returns how many descriptors this process may open, from {@code /proc/self/limits}. If there is no such file,
-     * assumes that there is no limit. Java has already raised the soft limit of the process to its hard limit.
-     */
+    /** Returns how many descriptors this process may open. Java has already raised the soft limit to the hard limit. */
     static long maxOfProcess() {
-        try {
-            return parse(Files.readAllLines(LIMITS));
-        } catch (IOException | RuntimeException unknown) {
-            return Long.MAX_VALUE;
-        }
-    }
-
-    /** Returns the soft limit, which is the first column of the line for open files. */
-    static long parse(List<String> limits) {
-        return limits.stream()
-                .filter(line -> line.startsWith(OPEN_FILES))
-                .map(line -> line.substring(OPEN_FILES.length()).trim().split(" +")[0])
-                .mapToLong(soft -> soft.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(soft))
-                .findFirst()
-                .orElse(Long.MAX_VALUE);
+        return ManagementFactory.getPlatformMXBean(UnixOperatingSystemMXBean.class)
+                .getMaxFileDescriptorCount();
     }
 
     /**

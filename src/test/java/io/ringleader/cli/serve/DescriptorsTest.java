@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.ClusterOptions;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DescriptorsTest {
@@ -37,18 +36,6 @@ class DescriptorsTest {
                 .contains("needs " + needed, "ulimit -n");
         assertThat(Resources.obstacle(config, 1, next, 0, Descriptors.of(needed, 2, 0), 4L << 30))
                 .isEmpty();
-    }
-
-    @Test
-    void theLimitOfTheProcessIsTheSoftOne() {
-        List<String> limits = List.of(
-                "Limit                     Soft Limit           Hard Limit           Units",
-                "Max processes             10                   10                   processes",
-                "Max open files            1024                 4096                 files");
-        assertThat(Descriptors.parse(limits)).isEqualTo(1_024);
-        assertThat(Descriptors.parse(
-                        List.of("Max open files            unlimited            unlimited            files")))
-                .isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

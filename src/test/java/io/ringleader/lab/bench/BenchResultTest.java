@@ -2,6 +2,7 @@ package io.ringleader.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import io.ringleader.lab.bench.BenchOptions.Distribution;
 import io.ringleader.lab.bench.BenchOptions.Protocol;
 import java.net.InetSocketAddress;
@@ -48,7 +49,7 @@ class BenchResultTest {
 
     @Test
     void theJsonHasEveryFigure() {
-        assertThat(result().asJson(Double.NaN)).isEqualTo("""
+        assertThat(JsonParser.parseString(result().asJson(Double.NaN))).isEqualTo(JsonParser.parseString("""
                 {
                   "command": "bin/ringleader bench --servers 127.0.0.1:11211,127.0.0.1:11212 --connections 50 --pipeline 16 --threads 1 --keys 1000 --distribution zipfian --value-bytes 10-100 --get-ratio 0.5 --warmup-seconds 1.0 --seconds 10.0 --rate 2000 --preload --verify",
                   "protocol": "memcached",
@@ -64,7 +65,7 @@ class BenchResultTest {
                   "generator_cpu_seconds": 2.500,
                   "server_cpu_seconds_per_million": null
                 }
-                """);
+                """));
     }
 
     @Test
