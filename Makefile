@@ -229,7 +229,7 @@ WORKLOAD ?= .*
 NEMESIS ?= .*
 MUTANT ?=
 jepsen: MINUTES = 60
-jepsen: build ## Jepsen-style runs on real nodes, as root (MINUTES=60, WORKLOAD=regex, NEMESIS=regex, MUTANT=name)
+jepsen: build ## Our own Jepsen-style suite in Java, not the folder "jepsen"; as root (MINUTES=60, WORKLOAD=regex, NEMESIS=regex, MUTANT=name)
 	@$(LAB).faults.jepsen.Jepsen --minutes $(MINUTES) \
 		--workload '$(WORKLOAD)' --nemesis '$(NEMESIS)' --mutant '$(MUTANT)' $(ARGS)
 

@@ -47,7 +47,7 @@ class PagesTest {
 
     static List<Path> pages() throws IOException {
         List<Path> pages = new ArrayList<>();
-        for (String directory : List.of("", "docs", "jepsen", "src/main/java/io/ringleader/raft")) {
+        for (String directory : List.of("", "docs", "jepsen", "src/lab", "src/main/java/io/ringleader/raft")) {
             try (Stream<Path> files = Files.list(Path.of(directory))) {
                 files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
             }
@@ -84,6 +84,8 @@ class PagesTest {
     @ValueSource(
             strings = {
                 "CONTRIBUTING.md",
+                "RELEASING.md",
+                "src/lab/README.md",
                 "docs/architecture.md",
                 "docs/guarantees.md",
                 "docs/raft.md",

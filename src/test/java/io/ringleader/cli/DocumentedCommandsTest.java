@@ -45,4 +45,13 @@ class DocumentedCommandsTest {
         }
         assertThat(found).isGreaterThan(20);
     }
+
+    @Test
+    void theManualListsEveryCommand() {
+        assertThat(Path.of("docs/commands.md"))
+                .content()
+                .contains(Main.commandLine().getSubcommands().keySet().stream()
+                        .map(name -> "`" + name + "`")
+                        .toList());
+    }
 }

@@ -1,7 +1,9 @@
 package io.ringleader.http;
 
+import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.Schema;
 import io.ringleader.lab.browser.JsonReader;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
@@ -12,6 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -37,11 +41,13 @@ class MonitoringFilesTest {
     private final String metrics;
 
     MonitoringFilesTest() throws InterruptedException {
-        HttpCluster cluster = new HttpCluster(3);
+        HttpCluster cluster =
+                new HttpCluster(3, options -> options.settings = options.settings.with(Schema.ALLOW_PROXIES, true));
         int leader = cluster.leaderOf(0);
         TextClient client = cluster.client(leader);
         client.ask("get a");
-        metrics = cluster.get(leader, "/metrics", 200) + ProxySiteTest.metrics(cluster, new SimProxy(cluster, 1));
+        metrics = cluster.get(leader, "/metrics", 200)
+                + ProxySiteTest.metrics(cluster, new SimProxy(cluster, 1).awaitReady());
     }
 
     @Test
@@ -59,6 +65,23 @@ class MonitoringFilesTest {
                 .toList();
 
         assertThat(watched).hasSizeGreaterThan(10).allSatisfy(this::requireAnswer);
+    }
+
+    @Test
+    void theManualListsExactlyTheMetricsThatExist() throws IOException {
+        String page = Files.readString(Path.of("docs/commands.md"));
+        String tables = page.substring(page.indexOf("| about |"));
+
+        assertThat(firstGroups("`(\\w+)`", tables))
+                .hasSameElementsAs(firstGroups("(?m)^# TYPE ringleader_(\\w+) ", metrics));
+    }
+
+    private static Set<String> firstGroups(String regex, String text) {
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(each -> each.group(1))
+                .collect(toCollection(TreeSet::new));
     }
 
     @Test

@@ -8,39 +8,39 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The intended differences from memcached. docs/compatibility.md explains each under the same name. */
+/** The intended differences from memcached. docs/compatibility.md has a bullet for each, which begins with these words. */
 enum Difference {
-    NO_EVICTION("no-eviction"),
-    REFUSED_SET_CHANGES_NOTHING("refused-set-changes-nothing"),
-    ITEM_LIMIT_IS_OF_THE_VALUE("item-limit-is-of-the-value"),
+    NO_EVICTION("evicts only"),
+    REFUSED_SET_CHANGES_NOTHING("keeps the old value"),
+    ITEM_LIMIT_IS_OF_THE_VALUE("counts only the value"),
     /** Random scripts have no exptime above 2^31 - 1. */
-    DATES_AFTER_2038("dates-after-2038"),
-    LONG_KEY_IN_GET("long-key-in-get"),
-    LONG_LINE_GETS_AN_ERROR("long-line-gets-an-error"),
-    GET_LINE_HAS_AN_END("get-line-has-an-end"),
+    DATES_AFTER_2038("keeps an item until"),
+    LONG_KEY_IN_GET("answers a key that is too long"),
+    LONG_LINE_GETS_AN_ERROR("sends an error before"),
+    GET_LINE_HAS_AN_END("limits the line"),
     /** Memcached reads beyond the end of the value, where an earlier item may have left digits. */
-    WHITE_SPACE_IS_NO_NUMBER("white-space-is-no-number"),
+    WHITE_SPACE_IS_NO_NUMBER("refuses `incr`"),
     /** Memcached pads a number only if it changes the item in place. It cannot do so while it is sending the item. */
-    PADDING_DOES_NOT_DEPEND_ON_THE_PIPELINE("padding-does-not-depend-on-the-pipeline"),
+    PADDING_DOES_NOT_DEPEND_ON_THE_PIPELINE("always pads"),
     /**
      * In memcached, a {@code flush_all} with a delay may bring back items that an earlier {@code flush_all} has
      * removed.
      */
-    WHAT_IS_FLUSHED_STAYS_SO("what-is-flushed-stays-so"),
-    KEY_TEXT_IS_THAT_OF_THE_REQUEST("key-text-is-that-of-the-request"),
-    REFUSAL_DOES_NOT_CLOSE("refusal-does-not-close"),
+    WHAT_IS_FLUSHED_STAYS_SO("never lets a delayed"),
+    KEY_TEXT_IS_THAT_OF_THE_REQUEST("returns a key"),
+    REFUSAL_DOES_NOT_CLOSE("keeps a binary connection open"),
     /** After a refused {@code ms}, or after the end of a binary connection, memcached may use an old CAS id again. */
-    CAS_IDS_GROW("cas-ids-grow");
+    CAS_IDS_GROW("gives each key increasing");
 
     private static final Pattern ARITHMETIC = Pattern.compile("incr|decr|ma |op=[01][56]");
     private static final Pattern RETRIEVAL = Pattern.compile("get|gat|mg |op=(0[09cd]|1[cde]|2[34])");
     private static final Pattern META_STATUS = Pattern.compile("HD|VA|EN|NF|NS|EX");
     private static final Base64.Decoder BASE64 = Base64.getDecoder();
 
-    final String documentedName;
+    final String firstWords;
 
-    Difference(String documentedName) {
-        this.documentedName = documentedName;
+    Difference(String firstWords) {
+        this.firstWords = firstWords;
     }
 
     /**

@@ -111,8 +111,7 @@ class DifferentialIT {
     @ParameterizedTest
     @EnumSource(Difference.class)
     void eachDifferenceStandsInTheDocumentation(Difference difference) throws IOException {
-        assertThat(Files.readString(Path.of("docs/compatibility.md")))
-                .contains("| `" + difference.documentedName + "` |");
+        assertThat(Files.readString(Path.of("docs/compatibility.md"))).contains("\n- " + difference.firstWords);
     }
 
     @Test

@@ -91,7 +91,7 @@ class TransactionExamplesIT {
         };
         Path directory = PROCESSES.directory();
         Path file = directory.resolve(language == JAVA ? "Example.java" : "example." + language.extension);
-        Files.writeString(file, program.replace("11211", Integer.toString(cluster.node(2).clientPort)));
+        Files.writeString(file, program.replaceAll("1[14]211", Integer.toString(cluster.node(2).clientPort)));
         return PROCESSES.run(language.command(file, directory));
     }
 
@@ -192,6 +192,14 @@ class TransactionExamplesIT {
         run(PYTHON, example("locks.md", PYTHON)).with(0);
 
         assertThat(plain.getAll("report", "lock:report")).isEqualTo(Map.of("report", "new"));
+    }
+
+    @Test
+    void theProgramOfTheReadmeWaitsForTheLockAndReleasesIt() throws IOException {
+        assertThat(plain.command("set lock:report 0 2 5\r\nrival")).isEqualTo("STORED");
+
+        assertThat(run(PYTHON, example("../README.md", PYTHON)).with(0)).isEqualTo("I have the lock.\n");
+        assertThat(plain.get("lock:report")).isEmpty();
     }
 
     @Test
