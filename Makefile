@@ -119,7 +119,7 @@ grade: test-classes ## Run the tests of all exercises in a folder, and write the
 LIBRARY := target/ringleader-raft
 library: $(LIBRARY)-javadoc.jar ## Make target/ringleader-raft.jar, with its sources and Javadoc
 
-$(LIBRARY)-javadoc.jar: pom.xml $(wildcard src/main/java/io/ringleader/raft/* src/main/java/io/ringleader/driver/*)
+$(LIBRARY)-javadoc.jar: pom.xml $(wildcard $(patsubst %,src/main/java/io/ringleader/%/*,raft driver machinecheck))
 	$(MVN) -Dmaven.test.skip=true pre-integration-test
 
 install: ## Put ringleader-raft, and ringleader for a cluster inside your tests, into the local Maven repository: "mvn install" without tests

@@ -325,6 +325,7 @@
                   <includes>
                     <include>io/ringleader/raft/*.class</include>
                     <include>io/ringleader/driver/*.class</include>
+                    <include>io/ringleader/machinecheck/*.class</include>
                   </includes>
                 </resource>
                 <resource>
@@ -483,7 +484,7 @@
               </excludes>
             </configuration>
           </execution>
-          <!-- Installed as io.ringleader:ringleader-raft: the packages raft and driver, which need only java.base. -->
+          <!-- Installed as io.ringleader:ringleader-raft: the packages raft, driver and machinecheck, which need only java.base. -->
           <execution>
             <id>raft</id>
             <goals>
@@ -511,6 +512,7 @@
               <includes>
                 <include>io/ringleader/raft/*</include>
                 <include>io/ringleader/driver/*</include>
+                <include>io/ringleader/machinecheck/*</include>
               </includes>
               <archive>
                 <addMavenDescriptor>false</addMavenDescriptor>

@@ -74,7 +74,8 @@ class ArchitectureTest {
         arrows.put("ring", List.of());
         arrows.put("recovery", List.of());
         arrows.put("raft", List.of());
-        arrows.put("driver", List.of("raft"));
+        arrows.put("machinecheck", List.of());
+        arrows.put("driver", List.of("raft", "machinecheck"));
         arrows.put("store.command", List.of("mark", "invariant", "budget", "ring"));
         List<String> belowItems = List.of("mark", "invariant", "budget", "ring", "store.command");
         arrows.put("store.item", belowItems);
@@ -455,6 +456,7 @@ class ArchitectureTest {
                         "io.ringleader.loop.SystemClock",
                         "io.ringleader.loop.ThreadLoop",
                         "io.ringleader.loop.TaskQueue",
+                        "io.ringleader.machinecheck.",
                         "io.ringleader.net.tcp.SelectorLoop",
                         "io.ringleader.net.tcp.Acceptor",
                         "io.ringleader.driver.",

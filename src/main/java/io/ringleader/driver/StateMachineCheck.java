@@ -1,5 +1,10 @@
 package io.ringleader.driver;
 
+import io.ringleader.machinecheck.CheckSearch;
+import io.ringleader.machinecheck.MachineUnderTest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -82,6 +87,58 @@ public final class StateMachineCheck {
      * @throws IllegalArgumentException if {@code machines} returns null, or the same machine twice
      */
     public static void run(Supplier<? extends StateMachine> machines, Script script) {
-        new CheckSearch(machines, script, PAUSE).run();
+        run(machines, script, PAUSE);
+    }
+
+    static void run(Supplier<? extends StateMachine> machines, Script script, Duration pause) {
+        new CheckSearch(
+                        () -> new AdaptedMachine(machines.get()),
+                        (random, recorder) -> script.run(random, new RecordedGroup(recorder)),
+                        pause)
+                .run();
+    }
+
+    private record AdaptedMachine(StateMachine original) implements MachineUnderTest {
+        @Override
+        public void beforeApply(long index) {
+            original.beforeApply(index);
+        }
+
+        @Override
+        public byte[] apply(byte[] command) {
+            return original.apply(command);
+        }
+
+        @Override
+        public byte[] query(byte[] question) {
+            return original.query(question);
+        }
+
+        @Override
+        public void save(OutputStream out) throws IOException {
+            original.save(out);
+        }
+
+        @Override
+        public void load(InputStream in) throws IOException {
+            original.load(in);
+        }
+    }
+
+    private record RecordedGroup(CheckSearch.Recorder recorder) implements Group {
+        @Override
+        public byte[] submit(byte[] command) {
+            return recorder.submit(command);
+        }
+
+        @Override
+        public byte[] submitUntilKnown(byte[] command) {
+            return recorder.submitUntilKnown(command);
+        }
+
+        @Override
+        public byte[] read(byte[] question) {
+            return recorder.read(question);
+        }
     }
 }

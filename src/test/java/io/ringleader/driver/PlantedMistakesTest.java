@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ringleader.driver.Jobs.Mistake;
+import io.ringleader.machinecheck.CheckRule;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,7 +61,8 @@ class PlantedMistakesTest {
     @ParameterizedTest
     @EnumSource(names = {"CLOCK_AGAINST_DEADLINE", "ENUM_HASH", "SET_OF_ORDER"})
     void aDistantDeadlineAndTheOrdersOfOneProcessAreMissed(Mistake mistake) {
-        assertThatNoException().isThrownBy(new CheckSearch(() -> new Jobs(mistake), Jobs::script, Duration.ZERO)::run);
+        assertThatNoException()
+                .isThrownBy(() -> StateMachineCheck.run(() -> new Jobs(mistake), Jobs::script, Duration.ZERO));
     }
 
     @Test
@@ -221,7 +223,7 @@ class PlantedMistakesTest {
     @Test
     void theFirstChoiceOfAScriptVariesWithTheSeed() {
         Set<Integer> choices = new HashSet<>();
-        new CheckSearch(Register::new, (random, group) -> choices.add(random.nextInt(4)), Duration.ZERO).run();
+        StateMachineCheck.run(Register::new, (random, group) -> choices.add(random.nextInt(4)), Duration.ZERO);
 
         assertThat(choices).hasSize(4);
     }
@@ -237,7 +239,7 @@ class PlantedMistakesTest {
 
     /** Runs the check without its pause. */
     private static AssertionError failure(Supplier<? extends StateMachine> machines, StateMachineCheck.Script script) {
-        return catchThrowableOfType(AssertionError.class, new CheckSearch(machines, script, Duration.ZERO)::run);
+        return catchThrowableOfType(AssertionError.class, () -> StateMachineCheck.run(machines, script, Duration.ZERO));
     }
 
     private static void assertExplains(AssertionError error, CheckRule rule, int stepsMax) {

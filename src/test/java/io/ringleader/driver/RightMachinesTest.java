@@ -232,7 +232,7 @@ class RightMachinesTest {
 
     /** Runs the check without its pause. */
     private static void assertPasses(Supplier<? extends StateMachine> machines, StateMachineCheck.Script script) {
-        assertThatNoException().isThrownBy(new CheckSearch(machines, script, Duration.ZERO)::run);
+        assertThatNoException().isThrownBy(() -> StateMachineCheck.run(machines, script, Duration.ZERO));
     }
 
     /** The value is the holder. A leader would read its local deadline, and submit a command when the lease has expired. */

@@ -66,7 +66,7 @@ class ExampleIT {
     void theLibraryHasRaftAndItsDriverWithItsSourcesAndJavadoc() throws IOException {
         assertThat(filesIn("ringleader-raft.jar"))
                 .contains("io/ringleader/raft/Raft.class", "META-INF/README.md", "META-INF/LICENSE")
-                .allMatch(name -> name.matches("(io/ringleader/(raft|driver)|META-INF)/.*"));
+                .allMatch(name -> name.matches("(io/ringleader/(raft|driver|machinecheck)|META-INF)/.*"));
         assertThat(filesIn("ringleader-raft-sources.jar")).contains("io/ringleader/raft/Raft.java");
         assertThat(filesIn("ringleader-raft-javadoc.jar"))
                 .contains("io/ringleader/raft/Raft.html", "io/ringleader/driver/Replica.html");

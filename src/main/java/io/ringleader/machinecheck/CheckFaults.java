@@ -1,12 +1,12 @@
-package io.ringleader.driver;
+package io.ringleader.machinecheck;
 
-import io.ringleader.driver.CheckStep.Kind;
+import io.ringleader.machinecheck.CheckStep.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/** Puts a fault at a random place among the calls of a script, for {@link StateMachineCheck}. */
+/** Puts a fault at a random place among the calls of a script, for {@code StateMachineCheck}. */
 final class CheckFaults {
     private CheckFaults() {}
 

@@ -1,16 +1,16 @@
-package io.ringleader.driver;
+package io.ringleader.machinecheck;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.function.Supplier;
 
-/** The machine of one replica in a {@link StateMachineCheck}. It gets the same calls as from a {@link Replica}. */
+/** The machine of one replica in a {@code StateMachineCheck}. It gets the same calls as from a {@code Replica}. */
 final class CheckMachine implements AutoCloseable {
-    private final Supplier<? extends StateMachine> machines;
-    private StateMachine machine;
+    private final Supplier<MachineUnderTest> machines;
+    private MachineUnderTest machine;
 
-    CheckMachine(Supplier<? extends StateMachine> machines) {
+    CheckMachine(Supplier<MachineUnderTest> machines) {
         this.machines = machines;
         machine = machines.get();
     }
@@ -47,7 +47,7 @@ final class CheckMachine implements AutoCloseable {
 
     @Override
     public void close() {
-        if (machine instanceof AutoCloseable closeable) {
+        if (machine.original() instanceof AutoCloseable closeable) {
             try {
                 closeable.close();
             } catch (Exception e) {

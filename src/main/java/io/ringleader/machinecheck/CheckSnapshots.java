@@ -1,4 +1,4 @@
-package io.ringleader.driver;
+package io.ringleader.machinecheck;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -20,8 +20,7 @@ final class CheckSnapshots {
     private CheckSnapshots() {}
 
     /** @param first the snapshot of one machine after the calls; {@code second} is the snapshot of another machine */
-    static boolean showAClock(
-            Supplier<? extends StateMachine> machines, List<CheckStep> calls, byte[] first, byte[] second) {
+    static boolean showAClock(Supplier<MachineUnderTest> machines, List<CheckStep> calls, byte[] first, byte[] second) {
         try {
             return !Arrays.equals(first, second)
                     && agreeWhileTheClockStandsStill(machines, calls)
@@ -32,8 +31,8 @@ final class CheckSnapshots {
     }
 
     /** Rules out chance: machines that get the calls within the same millisecond must always save the same bytes. */
-    private static boolean agreeWhileTheClockStandsStill(
-            Supplier<? extends StateMachine> machines, List<CheckStep> calls) throws IOException {
+    private static boolean agreeWhileTheClockStandsStill(Supplier<MachineUnderTest> machines, List<CheckStep> calls)
+            throws IOException {
         byte[] previous = null;
         long previousBeganMillis = 0;
         int agreements = 0;
@@ -55,8 +54,7 @@ final class CheckSnapshots {
         return agreements == TRIALS;
     }
 
-    private static byte[] snapshotAfter(Supplier<? extends StateMachine> machines, List<CheckStep> calls)
-            throws IOException {
+    private static byte[] snapshotAfter(Supplier<MachineUnderTest> machines, List<CheckStep> calls) throws IOException {
         try (CheckMachine machine = new CheckMachine(machines)) {
             calls.forEach(call -> CheckReplay.call(machine, call));
             return machine.save();
@@ -67,7 +65,7 @@ final class CheckSnapshots {
      * Rules out a date that {@code load} skips: new machines load each snapshot and save it again. Each snapshot must
      * always give the same bytes, and these must not be the bytes of the other snapshot in another order.
      */
-    private static boolean stillDifferAfterLoad(Supplier<? extends StateMachine> machines, byte[] first, byte[] second)
+    private static boolean stillDifferAfterLoad(Supplier<MachineUnderTest> machines, byte[] first, byte[] second)
             throws IOException {
         byte[][] savedAgain = new byte[2][];
         for (int i = 0; i < TRIALS; i++) {

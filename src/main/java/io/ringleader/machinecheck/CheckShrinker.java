@@ -1,11 +1,11 @@
-package io.ringleader.driver;
+package io.ringleader.machinecheck;
 
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** Leaves out the steps that a failure of a {@link StateMachineCheck} does not need (delta debugging). */
+/** Leaves out the steps that a failure of a {@code StateMachineCheck} does not need (delta debugging). */
 final class CheckShrinker {
     private static final int ATTEMPTS_MAX = 3_000;
 

@@ -1,7 +1,7 @@
-package io.ringleader.driver;
+package io.ringleader.machinecheck;
 
 /**
- * A call of the script of a {@link StateMachineCheck}, or a fault. Replica A gets only the calls, and replica B also
+ * A call of the script of a {@code StateMachineCheck}, or a fault. Replica A gets only the calls, and replica B also
  * suffers the faults.
  *
  * @param index the log index of a command. The commands of the script have even indexes, so that a copy fits between them

@@ -1,13 +1,13 @@
-package io.ringleader.driver;
+package io.ringleader.machinecheck;
 
-import io.ringleader.driver.CheckStep.Kind;
+import io.ringleader.machinecheck.CheckStep.Kind;
 import java.util.List;
 
 /**
- * The rules of {@link StateMachineCheck}. The check reports the first rule that a machine breaks, because each remedy
+ * The rules of {@code StateMachineCheck}. The check reports the first rule that a machine breaks, because each remedy
  * assumes that the earlier rules hold.
  */
-enum CheckRule {
+public enum CheckRule {
     SCRIPT(
             "the script has failed",
             "A script must end without an exception.",
@@ -56,9 +56,9 @@ enum CheckRule {
             "A machine must recognize a copy of a command even after load.",
             "Save and load the last number and result of each client.");
 
-    final String headline;
-    final String text;
-    final String remedy;
+    public final String headline;
+    public final String text;
+    public final String remedy;
 
     CheckRule(String headline, String text, String remedy) {
         this.headline = headline;

@@ -1,6 +1,6 @@
-package io.ringleader.driver;
+package io.ringleader.machinecheck;
 
-import io.ringleader.driver.CheckStep.Kind;
+import io.ringleader.machinecheck.CheckStep.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -10,8 +10,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** One run of a {@link StateMachineCheck}: it tries all seeds and faults, and shrinks the simplest failure. */
-final class CheckSearch {
+/** One run of a {@code StateMachineCheck}: it tries all seeds and faults, and shrinks the simplest failure. */
+public final class CheckSearch {
+    /** Makes the calls that the search records. */
+    public interface Script {
+        void run(Random random, Recorder recorder) throws Exception;
+    }
+
     private static final int SEEDS = 100;
     private static final int PLACES_PER_FAULT = 5;
 
@@ -23,22 +28,22 @@ final class CheckSearch {
     /** A clock that counts milliseconds moves in this time. */
     private static final long SHRINK_PAUSE_NANOS = 1_100_000;
 
-    private final Supplier<? extends StateMachine> machines;
-    private final StateMachineCheck.Script script;
+    private final Supplier<MachineUnderTest> machines;
+    private final Script script;
     private final Duration pause;
     private final List<CheckReplay> delayed = new ArrayList<>();
     private long delayedBytes;
-    private StateMachine lastMachine;
+    private Object lastMachine;
     private CheckFailure simplest;
 
     /** @param pause between the replicas A and B, for some of the calls */
-    CheckSearch(Supplier<? extends StateMachine> machines, StateMachineCheck.Script script, Duration pause) {
+    public CheckSearch(Supplier<MachineUnderTest> machines, Script script, Duration pause) {
         this.machines = machines;
         this.script = script;
         this.pause = pause;
     }
 
-    void run() {
+    public void run() {
         long pauseEndNanos = System.nanoTime();
         for (int seed = 0; seed < DELAYED_SEEDS || (seed < SEEDS && isWorthTrying(CheckRule.DETERMINISM)); seed++) {
             // With small seeds, the first numbers of a Random are nearly equal.
@@ -66,13 +71,14 @@ final class CheckSearch {
         }
     }
 
-    private StateMachine newMachine() {
-        StateMachine machine = machines.get();
-        if (machine == null || machine == lastMachine) {
-            throw new IllegalArgumentException("The check has got " + (machine == null ? "null" : "a used machine")
+    private MachineUnderTest newMachine() {
+        MachineUnderTest machine = machines.get();
+        Object original = machine.original();
+        if (original == null || original == lastMachine) {
+            throw new IllegalArgumentException("The check has got " + (original == null ? "null" : "a used machine")
                     + ", but needs a new machine each time. Pass a constructor, such as Tickets::new.");
         }
-        lastMachine = machine;
+        lastMachine = original;
         return machine;
     }
 
@@ -137,7 +143,7 @@ final class CheckSearch {
     }
 
     /** Passes the calls of the script to one machine, and remembers them. */
-    private static final class Recorder implements StateMachineCheck.Group {
+    public static final class Recorder {
         private final List<CheckStep> calls = new ArrayList<>();
         private final CheckMachine machine;
         private long lastIndex;
@@ -146,19 +152,16 @@ final class CheckSearch {
             this.machine = machine;
         }
 
-        @Override
         public byte[] submit(byte[] command) {
             lastIndex += 2;
             return call(new CheckStep(Kind.APPLY, lastIndex, command.clone(), false, false));
         }
 
-        @Override
         public byte[] submitUntilKnown(byte[] command) {
             lastIndex += 2;
             return call(new CheckStep(Kind.APPLY, lastIndex, command.clone(), true, false));
         }
 
-        @Override
         public byte[] read(byte[] question) {
             return call(new CheckStep(Kind.QUERY, 0, question.clone(), false, false));
         }

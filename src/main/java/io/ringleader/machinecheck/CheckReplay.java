@@ -1,9 +1,9 @@
-package io.ringleader.driver;
+package io.ringleader.machinecheck;
 
-import static io.ringleader.driver.CheckText.DETAIL;
-import static io.ringleader.driver.CheckText.quote;
+import static io.ringleader.machinecheck.CheckText.DETAIL;
+import static io.ringleader.machinecheck.CheckText.quote;
 
-import io.ringleader.driver.CheckStep.Kind;
+import io.ringleader.machinecheck.CheckStep.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** Plays the steps of a {@link StateMachineCheck} at replica A, and later at replica B, which must agree with A. */
+/** Plays the steps of a {@code StateMachineCheck} at replica A, and later at replica B, which must agree with A. */
 final class CheckReplay {
     private static final long ARRAY_OVERHEAD_BYTES = 48;
 
@@ -36,7 +36,7 @@ final class CheckReplay {
         }
     }
 
-    private final Supplier<? extends StateMachine> machines;
+    private final Supplier<MachineUnderTest> machines;
     private final int seed;
     private final List<CheckStep> steps;
     private final List<Outcome> atA = new ArrayList<>();
@@ -46,7 +46,7 @@ final class CheckReplay {
     private byte[] lastSnapshotOfA;
 
     /** Plays the steps at A. */
-    CheckReplay(Supplier<? extends StateMachine> machines, int seed, List<CheckStep> steps) {
+    CheckReplay(Supplier<MachineUnderTest> machines, int seed, List<CheckStep> steps) {
         this.machines = machines;
         this.seed = seed;
         this.steps = steps;

@@ -1,9 +1,9 @@
-package io.ringleader.driver;
+package io.ringleader.machinecheck;
 
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** Describes the steps of a {@link StateMachineCheck} in ASCII, which each terminal and test report can show. */
+/** Describes the steps of a {@code StateMachineCheck} in ASCII, which each terminal and test report can show. */
 final class CheckText {
     /** Begins a line that says more about a step. */
     static final String DETAIL = "\n      ";

@@ -1,9 +1,9 @@
-package io.ringleader.driver;
+package io.ringleader.machinecheck;
 
 import java.util.List;
 
 /**
- * A mistake that a {@link StateMachineCheck} has seen.
+ * A mistake that a {@code StateMachineCheck} has seen.
  *
  * @param steps all steps until the mistake showed
  * @param lines describe the steps, and the mistake at their end
