@@ -2,6 +2,8 @@ package io.ringleader.store;
 
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandReader;
+import io.ringleader.store.command.ItemCommand;
+import io.ringleader.store.command.Options;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.execute.GeneralExecutor;
 import io.ringleader.store.execute.ResultWriter;
@@ -13,8 +15,12 @@ import java.util.OptionalLong;
 
 /** What a store has done with one batch of reads. It no longer changes after the store has returned it. */
 public final class Served {
-    /** An answered read with {@code Options.WATCH}. Its item expires or is flushed after {@code dueInMillis}. */
-    public record Watched(long keyHash, long missedChances, long dueInMillis) {}
+    /**
+     * An answered read with {@code Options.WATCH}. Its item expires or is flushed after {@code dueInMillis}.
+     *
+     * @param again the same read without the watch
+     */
+    public record Watched(long keyHash, long missedChances, long readId, long dueInMillis, byte[] again) {}
 
     private final LastChanges lastChanges;
     private final boolean hasChanges;
@@ -93,8 +99,10 @@ public final class Served {
     }
 
     void watch(CommandReader read, long dueInMillis) {
+        ByteWriter again = new ByteWriter();
+        new ItemCommand().fetch().with(read.options() & (Options.UNSEEN | Options.VALUE)).writeTo(again, read.buffer(), read.keyOffset(), read.keyLength());
         watched = watched.isEmpty() ? new ArrayList<>() : watched;
-        watched.add(new Watched(read.keyHash(), Math.max(0, read.delta()), dueInMillis));
+        watched.add(new Watched(read.keyHash(), Math.max(0, read.delta()), read.initial(), dueInMillis, again.toByteArray()));
     }
 
     void onAnswered() {

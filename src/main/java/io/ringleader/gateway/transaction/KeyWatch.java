@@ -2,6 +2,7 @@ package io.ringleader.gateway.transaction;
 
 import static io.ringleader.invariant.Invariant.require;
 
+import io.ringleader.gateway.ChangeNotice;
 import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
@@ -18,8 +19,9 @@ import java.util.TreeSet;
 
 /**
  * Reads one key for all {@link Waiter}s of this gateway, and gives them their turns. The read asks the leader for a notice at the
- * next change of the key, and each notice causes another read. The oldest waiter whose condition holds makes an attempt. The next
- * turn needs a read that begins after this attempt, so a free lock costs one attempt of this gateway.
+ * next change of the key. A notice usually brings a second result of this read, and always causes another read. The oldest waiter
+ * whose condition holds makes an attempt. The next turn needs a read that begins after this attempt, so a free lock costs one
+ * attempt of this gateway.
  *
  * <p>The gateway next to the leader would win each race for a lock. So a read also says how many chances this gateway has missed
  * since it last won. If a rival has missed more, the leader says so, and this gateway gives the rival a head start.
@@ -33,7 +35,7 @@ final class KeyWatch implements Encodable, ResultHandler {
     /** The next waiter goes on after this time, because an attempt may hang in another partition. */
     private static final long TURN_MAX_NANOS = 250 * Clock.NANOS_PER_MILLI;
 
-    private static final long COMMAND_BYTES = 16;
+    private static final long COMMAND_BYTES = 24;
 
     interface Turn {
         void end(boolean hasWon);
@@ -45,7 +47,7 @@ final class KeyWatch implements Encodable, ResultHandler {
         private final Condition condition;
 
         /** An earlier read may show an older item than the client has already seen. */
-        private final long firstRead = reads + 1;
+        private final long firstRead = lastRead + 1;
 
         /** Whether a read has shown that the condition does not hold. */
         private boolean hasFailed;
@@ -74,8 +76,8 @@ final class KeyWatch implements Encodable, ResultHandler {
     private final byte[] key;
     private final SortedSet<Place> line = new TreeSet<>(Comparator.comparingLong(place -> place.waiter.number));
 
-    /** How many reads have begun. At most one is in flight. */
-    private long reads;
+    /** The id of the read that has begun last. At most one read is in flight. */
+    private long lastRead;
 
     private boolean isReading;
     private boolean needsRead;
@@ -116,12 +118,18 @@ final class KeyWatch implements Encodable, ResultHandler {
 
     // ---- reads
 
-    /** @param lead 0 if the key may have changed */
-    void onNotice(long lead) {
-        if (lead == 0) {
+    /** The item in the notice of an earlier read may be older than the item that a new waiter has seen. */
+    void onNotice(ChangeNotice notice) {
+        if (notice.reportsOnlyLead()) {
+            rivalsLead = notice.rivalsLead();
+        } else if (notice.item().length == 0 || notice.readId() != lastRead || isReading) {
             read();
         } else {
-            rivalsLead = lead;
+            Marks.reached("a notice brings the changed item");
+            rivalsLead = notice.rivalsLead();
+            isReading = true;
+            needsRead = true;
+            onResult(false, 0, notice.item(), 0, notice.item().length);
         }
     }
 
@@ -130,7 +138,7 @@ final class KeyWatch implements Encodable, ResultHandler {
         needsRead = isReading;
         if (!isReading && !line.isEmpty()) {
             isReading = true;
-            reads++;
+            lastRead = all.nextReadId();
             rivalsLead = 0;
             missedChances = isCompeting() ? missedChances : 0;
             int partition = all.router.partitionOf(key, 0, key.length);
@@ -147,7 +155,7 @@ final class KeyWatch implements Encodable, ResultHandler {
     public void encode(ByteWriter out) {
         boolean needsValue = line.stream().anyMatch(place -> place.condition.needsValue());
         ItemCommand fetch = new ItemCommand().fetch().with(Options.UNSEEN | (needsValue ? Options.VALUE : 0));
-        (all.hasNotices() ? fetch.watch(missedChances) : fetch).writeTo(out, key, 0, key.length);
+        (all.hasNotices() ? fetch.watch(missedChances, lastRead) : fetch).writeTo(out, key, 0, key.length);
     }
 
     @Override
@@ -177,7 +185,7 @@ final class KeyWatch implements Encodable, ResultHandler {
         }
         if (next == null) {
             onNoChance();
-        } else if (turn == null && reads >= firstReadOfTurn && line.contains(next)) {
+        } else if (turn == null && lastRead >= firstReadOfTurn && line.contains(next)) {
             onChance(next, item);
         }
         endRead();
@@ -191,7 +199,7 @@ final class KeyWatch implements Encodable, ResultHandler {
 
     /** Returns a copy, because a reply may let a session begin its next wait. */
     private List<Place> placesOfRead() {
-        return line.stream().filter(place -> place.firstRead <= reads).toList();
+        return line.stream().filter(place -> place.firstRead <= lastRead).toList();
     }
 
     private void endRead() {
@@ -228,7 +236,7 @@ final class KeyWatch implements Encodable, ResultHandler {
                 missedChances = hasWon ? 0 : missedChances;
                 if (turn == this) {
                     turn = null;
-                    firstReadOfTurn = reads + 1;
+                    firstReadOfTurn = lastRead + 1;
                     read();
                     removeIfUnused();
                 }

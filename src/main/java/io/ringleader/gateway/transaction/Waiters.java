@@ -1,6 +1,7 @@
 package io.ringleader.gateway.transaction;
 
 import io.ringleader.budget.Budget;
+import io.ringleader.gateway.BatchRequest;
 import io.ringleader.gateway.ChangeNotice;
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.Clock;
@@ -47,6 +48,7 @@ public final class Waiters {
             Comparator.<Waiter>comparingLong(each -> each.deadlineNanos).thenComparingLong(each -> each.number));
 
     private long lastNumber;
+    private long lastReadId;
     private int round;
     private boolean hasNotices;
     private boolean isStopped;
@@ -54,6 +56,7 @@ public final class Waiters {
     public Waiters(Budget.Size size, Coordinator coordinator, Loop loop) {
         this.coordinator = coordinator;
         router = coordinator.router;
+        lastReadId = BatchRequest.firstId(router.incarnation.current());
         budget = new Budget(size, loop, coordinator.timeoutNanos());
         deadlines = new Ticker(loop, TICK_NANOS, this::endOverdue);
         rounds = new Ticker(loop, 1_000 * Clock.NANOS_PER_MILLI / ROUNDS_PER_SECOND, this::readShare);
@@ -133,6 +136,11 @@ public final class Waiters {
         return hasNotices;
     }
 
+    /** The ids grow, and differ from the ids of earlier processes, whose notices may still arrive. */
+    long nextReadId() {
+        return ++lastReadId;
+    }
+
     KeyWatch.Place join(Waiter waiter, Condition condition) {
         byte[] key = condition.key();
         rounds.start();
@@ -148,7 +156,7 @@ public final class Waiters {
     private void onNotice(ChangeNotice notice) {
         Map.Entry<Key, KeyWatch> found = watches.ceilingEntry(new Key(notice.keyHash(), new byte[0]));
         if (found != null && found.getKey().hash == notice.keyHash()) {
-            found.getValue().onNotice(notice.rivalsLead());
+            found.getValue().onNotice(notice);
         }
     }
 }

@@ -8,6 +8,9 @@ import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.Served;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Result;
+import io.ringleader.store.command.ResultReader;
 import io.ringleader.store.item.ItemObserver;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,9 +23,17 @@ import java.util.function.Predicate;
  * Tells gateways when the keys change that their clients wait for. A read begins a watch, which causes at most one
  * {@link ChangeNotice}. Watches are no part of the replicated state: a gateway reads again after each notice, and once a second.
  * So a watch may also be left out if the budget is full. Only the store loop uses this class.
+ *
+ * <p>After a change, the replica repeats the read, and puts the result into the notice. This needs no read index: the first
+ * result was linearizable, and the second result shows a later committed state. So either result may answer the same read.
  */
 public final class Watches {
-    private static final long WATCH_BYTES = 144;
+    private static final long WATCH_BYTES = 208;
+
+    /** A notice has room for the longest key and a number. */
+    private static final int ITEM_MAX_BYTES = 512;
+
+    private static final byte[] NO_ITEM = {};
 
     /** A watch ends after one to two such times, unless the gateway has read again. */
     private static final long LIFE_MILLIS = 2_000;
@@ -33,17 +44,25 @@ public final class Watches {
         /** The gateway, or the relay that has passed its read on. */
         final int wayBack;
 
-        final long missedChances;
+        final Served.Watched read;
 
         /** The gateway has got its notice. It counts as a rival until the next change, because its next read is in flight. */
         boolean isTold;
 
         boolean isOld;
 
-        Watch(BatchRequest read, long missedChances) {
-            gateway = read.origin();
-            wayBack = read.from();
-            this.missedChances = missedChances;
+        Watch(BatchRequest request, Served.Watched read) {
+            gateway = request.origin();
+            wayBack = request.from();
+            this.read = read;
+        }
+
+        long bytes() {
+            return WATCH_BYTES + read.again().length;
+        }
+
+        long leadOf(List<Watch> rivals) {
+            return rivals.stream().mapToLong(rival -> rival.read.missedChances()).reduce(read.missedChances(), Math::max) - read.missedChances();
         }
     }
 
@@ -51,11 +70,13 @@ public final class Watches {
 
     private final Budget.Claim claim;
     private final Loop loop;
+    private final PartitionTimes times;
     private final ResultSender sender;
     private final Ticker aging;
     private final Map<Integer, OfPartition> partitions = new TreeMap<>();
 
-    Watches(Budget.Size size, Loop loop, ResultSender sender) {
+    Watches(Budget.Size size, Loop loop, PartitionTimes times, ResultSender sender) {
+        this.times = times;
         this.loop = loop;
         this.sender = sender;
         budget = new Budget(size, loop, LIFE_MILLIS * Clock.NANOS_PER_MILLI);
@@ -66,7 +87,7 @@ public final class Watches {
     /** Called before the results of the reads are sent. */
     void add(PartitionStore store, BatchRequest request, List<Served.Watched> reads) {
         OfPartition partition = partitions.computeIfAbsent(store.partition(), any -> new OfPartition(store));
-        reads.forEach(read -> partition.add(read, new Watch(request, read.missedChances())));
+        reads.forEach(read -> partition.add(new Watch(request, read)));
         aging.start();
     }
 
@@ -88,8 +109,9 @@ public final class Watches {
         return !partitions.isEmpty();
     }
 
-    private void send(Watch watch, long keyHash, long rivalsLead) {
-        sender.sendResult(watch.wayBack, new ChangeNotice(watch.gateway, keyHash, rivalsLead).toResult());
+    private void send(Watch watch, long rivalsLead, byte[] item) {
+        ChangeNotice notice = new ChangeNotice(watch.gateway, watch.read.keyHash(), watch.read.readId(), rivalsLead, item);
+        sender.sendResult(watch.wayBack, notice.toResult());
     }
 
     private final class OfPartition implements ItemObserver {
@@ -103,23 +125,24 @@ public final class Watches {
             store.observe(this);
         }
 
-        void add(Served.Watched read, Watch watch) {
-            if (!claim.growIfSpare(claim.bytes() + WATCH_BYTES)) {
+        void add(Watch watch) {
+            Served.Watched read = watch.read;
+            if (!claim.growIfSpare(claim.bytes() + watch.bytes())) {
                 return;
             }
             List<Watch> watches = byKey.computeIfAbsent(read.keyHash(), any -> new ArrayList<>(1));
             drop(watches, other -> other.gateway == watch.gateway);
             watches.add(watch);
-            long most =
-                    watches.stream().mapToLong(each -> each.missedChances).max().orElseThrow();
-            if (most > watch.missedChances) {
-                send(watch, read.keyHash(), most - watch.missedChances);
+            long lead = watch.leadOf(watches);
+            if (lead > 0) {
+                send(watch, lead, NO_ITEM);
             }
             // An item expires only with the next time stamp in the log. The gateway's next read asks for that stamp.
             if (read.dueInMillis() < LIFE_MILLIS) {
                 loop.schedule(read.dueInMillis() * Clock.NANOS_PER_MILLI, () -> {
                     if (!watch.isTold && watches.contains(watch)) {
-                        tell(watch, read.keyHash());
+                        watch.isTold = true;
+ send(watch, 0, NO_ITEM);
                     }
                 });
             }
@@ -130,7 +153,9 @@ public final class Watches {
             List<Watch> watches = byKey.get(keyHash);
             if (watches != null) {
                 drop(watches, watch -> watch.isTold);
-                watches.forEach(watch -> tell(watch, keyHash));
+                List<Watch> told = List.copyOf(watches);
+                told.forEach(watch -> watch.isTold = true);
+                loop.execute(() -> told.forEach(watch -> tell(watch, told))); // the entry is not applied yet
                 byKey.remove(keyHash, List.of());
             }
         }
@@ -140,9 +165,17 @@ public final class Watches {
             List.copyOf(byKey.keySet()).forEach(this::onChange);
         }
 
-        private void tell(Watch watch, long keyHash) {
-            watch.isTold = true;
-            send(watch, keyHash, 0);
+        private void tell(Watch watch, List<Watch> rivals) {
+            byte[] item = partitions.get(store.partition()) == this ? readAgain(watch) : NO_ITEM;
+            send(watch, item.length == 0 ? 0 : watch.leadOf(rivals), item);
+        }
+
+        /** Returns no item if the key is locked or due, or if the partition is closed. */
+        private byte[] readAgain(Watch watch) {
+            ByteWriter result = new ByteWriter();
+            store.read(times.millis(store.partition()), watch.read.again(), 1, result, ITEM_MAX_BYTES);
+            byte[] item = result.length() <= ITEM_MAX_BYTES ? result.toByteArray() : NO_ITEM;
+            return ResultReader.contains(item, Result.ITEM) || ResultReader.contains(item, Result.MISS) ? item : NO_ITEM;
         }
 
         void drop(Predicate<Watch> which) {
@@ -152,9 +185,8 @@ public final class Watches {
         }
 
         private void drop(List<Watch> watches, Predicate<Watch> which) {
-            int before = watches.size();
+            claim.shrink(claim.bytes() - watches.stream().filter(which).mapToLong(Watch::bytes).sum());
             watches.removeIf(which);
-            claim.shrink(claim.bytes() - (before - watches.size()) * WATCH_BYTES);
         }
     }
 }

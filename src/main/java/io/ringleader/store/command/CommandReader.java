@@ -187,7 +187,7 @@ public final class CommandReader extends ByteCursor {
         vivifyExptime = exptimeOperand(Options.VIVIFY);
         recacheExptime = exptimeOperand(Options.RECACHE);
         delta = operand(Options.WATCH);
-        initial = 0;
+        initial = operand(Options.WATCH);
         if (op == Op.ARITHMETIC) {
             delta = readLong();
             initial = operand(Options.VIVIFY);
@@ -269,7 +269,7 @@ public final class CommandReader extends ByteCursor {
 
     /**
      * Returns the number to add or subtract, unsigned. For a {@link Op#HOLD}, returns the number that identifies the
-     * hold. For a fetch, returns the operand of {@link Options#WATCH}.
+     * hold. For a fetch, returns the first operand of {@link Options#WATCH}; {@link #initial} returns the second.
      */
     public long delta() {
         return delta;

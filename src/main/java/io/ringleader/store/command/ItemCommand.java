@@ -96,8 +96,9 @@ public final class ItemCommand {
         return with(Options.RECACHE);
     }
 
-    public ItemCommand watch(long missedChances) {
+    public ItemCommand watch(long missedChances, long readId) {
         delta = missedChances;
+        initial = readId;
         return with(Options.WATCH);
     }
 
@@ -182,6 +183,7 @@ public final class ItemCommand {
         operand(w, Options.VIVIFY, vivifyExptime);
         operand(w, Options.RECACHE, recacheExptime);
         operand(w, Options.WATCH, delta);
+        operand(w, Options.WATCH, initial);
         if (op == Op.ARITHMETIC) {
             w.putLong(delta);
             operand(w, Options.VIVIFY, initial);

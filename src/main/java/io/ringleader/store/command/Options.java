@@ -69,8 +69,8 @@ public final class Options {
     public static final int REMOVE_IF_REFUSED = 1 << 14;
 
     /**
-     * Operand: how many chances the gateway has missed, see {@code KeyWatch}. The replica tells the gateway of the next change
-     * of the key. Only a read has this option, so it is never in the log.
+     * Operands: how many chances the gateway has missed, and an id of the read, see {@code KeyWatch}. The replica tells the
+     * gateway of the next change of the key. Only a read has this option, so it is never in the log.
      */
     public static final int WATCH = 1 << 15;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** The link in these tests announces version 15. */
 class WatchesOfProxiesTest {
     private static final Encodable WATCH =
-            out -> new ItemCommand().fetch().watch(0).writeTo(out, new byte[] {'a'}, 0, 1);
+            out -> new ItemCommand().fetch().watch(0, 1).writeTo(out, new byte[] {'a'}, 0, 1);
 
     private final OneThreadCluster cluster = ManualLink.cluster(1, options -> options.partitions = 1);
     private final ManualLink link = ManualLink.identified(cluster);
