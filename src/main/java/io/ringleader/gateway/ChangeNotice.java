@@ -10,16 +10,17 @@ import java.util.Arrays;
  *
  * @param readId names the read that has begun the watch
  * @param rivalsLead how many more chances another gateway has missed
+ * @param isLast whether the watch has ended
  * @param item what the same read has found after the change; empty if the gateway must read again
  */
-public record ChangeNotice(int gateway, long keyHash, long readId, long rivalsLead, byte[] item) {
+public record ChangeNotice(int gateway, long keyHash, long readId, long rivalsLead, boolean isLast, byte[] item) {
     /** The version of the protocol from which replicas send these notices. */
     public static final int VERSION = 16;
 
     /** No request has this id. */
     static final long ID = Long.MAX_VALUE - 1;
 
-    private static final int HEAD_BYTES = Integer.BYTES + 3 * Long.BYTES;
+    private static final int HEAD_BYTES = Integer.BYTES + 3 * Long.BYTES + 1;
 
     public boolean reportsOnlyLead() {
         return rivalsLead > 0 && item.length == 0;
@@ -28,7 +29,12 @@ public record ChangeNotice(int gateway, long keyHash, long readId, long rivalsLe
     /** Returns a result that answers no request, but carries this notice. So a notice takes the same ways as results do. */
     public BatchResult toResult() {
         ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + item.length);
-        bytes.putInt(gateway).putLong(keyHash).putLong(readId).putLong(rivalsLead).put(item);
+        bytes.putInt(gateway)
+                .putLong(keyHash)
+                .putLong(readId)
+                .putLong(rivalsLead)
+                .put((byte) (isLast ? 1 : 0))
+                .put(item);
         return BatchResult.ok(ID, 0, bytes.array());
     }
 
@@ -45,6 +51,6 @@ public record ChangeNotice(int gateway, long keyHash, long readId, long rivalsLe
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         byte[] item = Arrays.copyOfRange(bytes, HEAD_BYTES, bytes.length);
-        return new ChangeNotice(in.getInt(), in.getLong(), in.getLong(), in.getLong(), item);
+        return new ChangeNotice(in.getInt(), in.getLong(), in.getLong(), in.getLong(), in.get() != 0, item);
     }
 }

@@ -18,7 +18,7 @@ public final class Served {
     /**
      * An answered read with {@code Options.WATCH}. Its item expires or is flushed after {@code dueInMillis}.
      *
-     * @param again the same read without the watch
+     * @param again a command that repeats the read
      */
     public record Watched(long keyHash, long missedChances, long readId, long dueInMillis, byte[] again) {}
 
@@ -100,9 +100,14 @@ public final class Served {
 
     void watch(CommandReader read, long dueInMillis) {
         ByteWriter again = new ByteWriter();
-        new ItemCommand().fetch().with(read.options() & (Options.UNSEEN | Options.VALUE)).writeTo(again, read.buffer(), read.keyOffset(), read.keyLength());
+        new ItemCommand()
+                .fetch()
+                .with(read.options() & (Options.UNSEEN | Options.VALUE))
+                .watch(0, 0)
+                .writeTo(again, read.buffer(), read.keyOffset(), read.keyLength());
         watched = watched.isEmpty() ? new ArrayList<>() : watched;
-        watched.add(new Watched(read.keyHash(), Math.max(0, read.delta()), read.initial(), dueInMillis, again.toByteArray()));
+        watched.add(new Watched(
+                read.keyHash(), Math.max(0, read.delta()), read.initial(), dueInMillis, again.toByteArray()));
     }
 
     void onAnswered() {

@@ -20,6 +20,7 @@ import io.ringleader.memcached.ProtocolLimits;
 import io.ringleader.memcached.Replies;
 import io.ringleader.memcached.TransactionText;
 import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.Part;
 import io.ringleader.store.command.Result;
 import io.ringleader.store.command.Vote;
 import io.ringleader.store.execute.ResultWriter;
@@ -39,7 +40,9 @@ public final class ClientTransactions {
      */
     record Parsed(TransactionPlan plan, Optional<TransactionText.Wait> waiting, Optional<String> mistake) {
         Set<Long> keyHashes() {
-            return plan.keyHashes();
+            return waiting.map(TransactionText.Wait::changedKey)
+                    .map(key -> Set.of(Part.hashOf(key, 0, key.length)))
+                    .orElseGet(plan::keyHashes);
         }
     }
 

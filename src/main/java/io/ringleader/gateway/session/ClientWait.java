@@ -120,7 +120,7 @@ final class ClientWait {
         if (waiter != null && !(claimCommands() && client.isHeard())) {
             Waiter ending = waiter;
             waiter = null;
-            ending.end();
+            ending.end(false);
             return true;
         }
         if (queue.head() >= claimedUntil || (queue.isEmpty() && !step.hasInFlight())) {

@@ -22,11 +22,6 @@ sealed interface Condition {
         return false;
     }
 
-    /** Returns the cas id of the fetched item; 0 for a missing key. */
-    static long casOf(ResultReader item) {
-        return item.code() == Result.MISS ? 0 : item.cas();
-    }
-
     /** Returns the conditions of a transaction. Those of changed keys come first, because clients compete for these keys. */
     static List<Condition> allOf(TransactionPlan plan) {
         List<Condition> all = new ArrayList<>();
@@ -42,11 +37,16 @@ sealed interface Condition {
         return all;
     }
 
-    /** The key has another cas id than this one. */
-    record Changed(byte[] key, long cas) implements Condition {
+    /** The key is no longer in this state. A client can give an item the cas id 0, so this id does not show that a key is missing. */
+    record Changed(byte[] key, boolean exists, long cas) implements Condition {
+        static Changed since(byte[] key, ResultReader item) {
+            boolean exists = item.code() != Result.MISS;
+            return new Changed(key, exists, exists ? item.cas() : 0);
+        }
+
         @Override
         public boolean holds(ResultReader item) {
-            return casOf(item) != cas;
+            return item.code() == Result.MISS ? exists : !exists || item.cas() != cas;
         }
     }
 

@@ -18,10 +18,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Reads one key for all {@link Waiter}s of this gateway, and gives them their turns. The read asks the leader for a notice at the
- * next change of the key. A notice usually brings a second result of this read, and always causes another read. The oldest waiter
- * whose condition holds makes an attempt. The next turn needs a read that begins after this attempt, so a free lock costs one
- * attempt of this gateway.
+ * Reads one key for all {@link Waiter}s of this gateway, and gives them their turns. The read asks the leader for notices of the
+ * next changes of the key. A notice usually brings a later result of the same read. The oldest waiter whose condition holds makes
+ * an attempt. The next turn needs a read that begins after this attempt, so a free lock costs one attempt of this gateway.
  *
  * <p>The gateway next to the leader would win each race for a lock. So a read also says how many chances this gateway has missed
  * since it last won. If a rival has missed more, the leader says so, and this gateway gives the rival a head start.
@@ -50,18 +49,14 @@ final class KeyWatch implements Encodable, ResultHandler {
         private final long firstRead = lastRead + 1;
 
         /** Whether a read has shown that the condition does not hold. */
-        private boolean hasFailed;
+        boolean hasFailed;
 
         /** Whether a read has shown that the condition holds. */
-        private boolean hasHeld;
+        boolean hasHeld;
 
         private Place(Waiter waiter, Condition condition) {
             this.waiter = waiter;
             this.condition = condition;
-        }
-
-        boolean hasFailed() {
-            return hasFailed;
         }
 
         void leave() {
@@ -105,7 +100,9 @@ final class KeyWatch implements Encodable, ResultHandler {
         Place place = new Place(waiter, condition);
         require(line.add(place), "a waiter has one place for each key");
         if (turn == null || !waiter.makesAttempts()) {
-            read(); // otherwise the end of the turn begins a read
+            read();
+        } else {
+            needsRead = true; // at the latest when the turn ends
         }
         return place;
     }
@@ -128,8 +125,11 @@ final class KeyWatch implements Encodable, ResultHandler {
             Marks.reached("a notice brings the changed item");
             rivalsLead = notice.rivalsLead();
             isReading = true;
-            needsRead = true;
-            onResult(false, 0, notice.item(), 0, notice.item().length);
+            judge(ResultReader.first(notice.item(), 0, notice.item().length));
+            // A read reports the missed chance. The end of an attempt begins a read anyway.
+            boolean mayWait = turn != null && line.stream().allMatch(place -> place.waiter.makesAttempts());
+            needsRead = hasGivenHeadStart || ((needsRead || notice.isLast()) && !mayWait);
+            endRead();
         }
     }
 
@@ -171,7 +171,11 @@ final class KeyWatch implements Encodable, ResultHandler {
 
     @Override
     public void onResult(boolean write, long slot, byte[] results, int offset, int end) {
-        ResultReader item = ResultReader.first(results, offset, end);
+        judge(ResultReader.first(results, offset, end));
+        endRead();
+    }
+
+    private void judge(ResultReader item) {
         Place next = null;
         for (Place place : placesOfRead()) {
             boolean holds = place.condition.holds(item);
@@ -188,7 +192,6 @@ final class KeyWatch implements Encodable, ResultHandler {
         } else if (turn == null && lastRead >= firstReadOfTurn && line.contains(next)) {
             onChance(next, item);
         }
-        endRead();
     }
 
     @Override

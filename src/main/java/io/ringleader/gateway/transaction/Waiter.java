@@ -42,8 +42,8 @@ public final class Waiter {
     /** One place for the failing condition, and one for the name. Empty during an attempt. */
     private final List<KeyWatch.Place> places = new ArrayList<>(2);
 
-    /** The cas id that the key of the name had when this waiter last saw it. */
-    private long casOfName;
+    /** Holds if the key of the name has changed since this waiter last saw it. Null without a name. */
+    private Condition nameChanged;
 
     private boolean hasAttempted;
     private boolean isEnding;
@@ -55,6 +55,7 @@ public final class Waiter {
         this.deadlineNanos = deadlineNanos;
         this.plan = plan;
         this.client = client;
+        nameChanged = plan != null && plan.hasName() ? new Condition.Changed(plan.name(), false, 0) : null;
     }
 
     boolean makesAttempts() {
@@ -82,21 +83,24 @@ public final class Waiter {
     /** Begins to watch the key of the first condition, and the name. */
     void await(List<Condition> conditions) {
         conditions.stream().findFirst().ifPresent(first -> places.add(all.join(this, first)));
-        if (makesAttempts() && plan.hasName()) {
-            places.add(all.join(this, new Condition.Changed(plan.name(), casOfName)));
+        if (nameChanged != null) {
+            places.add(all.join(this, nameChanged));
         }
     }
 
     /**
-     * Ends the wait. An attempt in flight still gives its own answer. If no condition has failed yet, the waiter
-     * acts like a request without {@code wait}, so a short wait does not miss a free lock, even in a long line.
+     * Ends the wait. An attempt in flight still gives its own answer. A waiter that has only just arrived acts like a request
+     * without {@code wait}, and makes one attempt.
+     *
+     * @param keepsTurn whether a waiter whose condition has never failed also makes this attempt, so that a short wait in a long
+     *     line does not miss a free ticket. False if the client has left, or if the gateway stops
      */
-    public void end() {
+    public void end(boolean keepsTurn) {
         isEnding = true;
         if (places.isEmpty()) {
             return;
         }
-        if (hasAttempted || places.stream().allMatch(KeyWatch.Place::hasFailed)) {
+        if (hasAttempted || places.stream().allMatch(place -> place.hasFailed || (place.hasHeld && !keepsTurn))) {
             onVerdict(Vote.NO, null);
         } else if (makesAttempts()) {
             attempt(hasWon -> {});
@@ -122,13 +126,14 @@ public final class Waiter {
      * @param endTurn called once, with whether the transaction has taken effect
      */
     void takeTurn(byte[] key, ResultReader item, KeyWatch.Turn endTurn) {
-        if (!client.isPresent.getAsBoolean() || all.hasPassed(deadlineNanos)) {
-            end(); // does nothing if the test has closed the connection, and so has ended the wait
+        boolean isPresent = client.isPresent.getAsBoolean();
+        if (!isPresent || all.hasPassed(deadlineNanos)) {
+            end(isPresent); // does nothing if isPresent has closed the connection, and so has ended the wait
             endTurn.end(false);
             return;
         }
         if (Arrays.equals(key, plan.name())) {
-            casOfName = Condition.casOf(item);
+            nameChanged = Condition.Changed.since(key, item);
         }
         attempt(endTurn);
     }

@@ -75,10 +75,10 @@ public final class Waiters {
         return waiter;
     }
 
-    /** Waits until the key has another cas id. A missing key has the cas id 0. */
+    /** Waits until the key has another cas id. The cas id 0 stands for a missing key. */
     public Waiter awaitChange(byte[] key, long cas, long millis, Waiter.Client client) {
         Waiter waiter = add(null, millis, client);
-        waiter.await(List.of(new Condition.Changed(key, cas)));
+        waiter.await(List.of(new Condition.Changed(key, cas != 0, cas)));
         return waiter;
     }
 
@@ -110,7 +110,7 @@ public final class Waiters {
         while (!byDeadline.isEmpty() && hasPassed(byDeadline.first().deadlineNanos)) {
             Waiter first = byDeadline.first();
             byDeadline.remove(first);
-            first.end();
+            first.end(!isStopped);
         }
         return !byDeadline.isEmpty();
     }

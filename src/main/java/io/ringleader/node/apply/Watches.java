@@ -9,19 +9,19 @@ import io.ringleader.loop.Ticker;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.Served;
 import io.ringleader.store.command.ByteWriter;
-import io.ringleader.store.command.Result;
-import io.ringleader.store.command.ResultReader;
 import io.ringleader.store.item.ItemObserver;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Tells gateways when the keys change that their clients wait for. A read begins a watch, which causes at most one
- * {@link ChangeNotice}. Watches are no part of the replicated state: a gateway reads again after each notice, and once a second.
+ * Tells gateways when the keys change that their clients wait for. A read begins a watch, which causes at most two
+ * {@link ChangeNotice}s of changes. Watches are no part of the replicated state: a gateway also reads once a second.
  * So a watch may also be left out if the budget is full. Only the store loop uses this class.
  *
  * <p>After a change, the replica repeats the read, and puts the result into the notice. This needs no read index: the first
@@ -32,6 +32,9 @@ public final class Watches {
 
     /** A notice has room for the longest key and a number. */
     private static final int ITEM_MAX_BYTES = 512;
+
+    /** A lock changes twice in each handover: a client takes it, and releases it. */
+    private static final int NOTICES_PER_WATCH = 2;
 
     private static final byte[] NO_ITEM = {};
 
@@ -46,8 +49,8 @@ public final class Watches {
 
         final Served.Watched read;
 
-        /** The gateway has got its notice. It counts as a rival until the next change, because its next read is in flight. */
-        boolean isTold;
+        /** After its last notice, a gateway counts as a rival until the next change, because its next read is in flight. */
+        int noticesLeft = NOTICES_PER_WATCH;
 
         boolean isOld;
 
@@ -62,7 +65,10 @@ public final class Watches {
         }
 
         long leadOf(List<Watch> rivals) {
-            return rivals.stream().mapToLong(rival -> rival.read.missedChances()).reduce(read.missedChances(), Math::max) - read.missedChances();
+            return rivals.stream()
+                            .mapToLong(rival -> rival.read.missedChances())
+                            .reduce(read.missedChances(), Math::max)
+                    - read.missedChances();
         }
     }
 
@@ -95,7 +101,7 @@ public final class Watches {
     void remove(int partition) {
         OfPartition removed = partitions.remove(partition);
         if (removed != null) {
-            removed.onFlush();
+            removed.byKey.values().forEach(watches -> watches.forEach(this::end));
             removed.drop(watch -> true);
         }
     }
@@ -109,8 +115,15 @@ public final class Watches {
         return !partitions.isEmpty();
     }
 
+    /** Tells the gateway to read again. */
+    private void end(Watch watch) {
+        watch.noticesLeft = 0;
+        send(watch, 0, NO_ITEM);
+    }
+
     private void send(Watch watch, long rivalsLead, byte[] item) {
-        ChangeNotice notice = new ChangeNotice(watch.gateway, watch.read.keyHash(), watch.read.readId(), rivalsLead, item);
+        ChangeNotice notice = new ChangeNotice(
+                watch.gateway, watch.read.keyHash(), watch.read.readId(), rivalsLead, watch.noticesLeft == 0, item);
         sender.sendResult(watch.wayBack, notice.toResult());
     }
 
@@ -119,6 +132,9 @@ public final class Watches {
 
         /** By the hash of the key. Each gateway has at most one watch for a key. */
         final Map<Long, List<Watch>> byKey = new HashMap<>();
+
+        /** The hashes of the keys whose notices are still to be sent. */
+        final Set<Long> changed = new HashSet<>();
 
         OfPartition(PartitionStore store) {
             this.store = store;
@@ -140,9 +156,8 @@ public final class Watches {
             // An item expires only with the next time stamp in the log. The gateway's next read asks for that stamp.
             if (read.dueInMillis() < LIFE_MILLIS) {
                 loop.schedule(read.dueInMillis() * Clock.NANOS_PER_MILLI, () -> {
-                    if (!watch.isTold && watches.contains(watch)) {
-                        watch.isTold = true;
- send(watch, 0, NO_ITEM);
+                    if (watch.noticesLeft > 0 && watches.contains(watch)) {
+                        end(watch);
                     }
                 });
             }
@@ -150,13 +165,8 @@ public final class Watches {
 
         @Override
         public void onChange(long keyHash) {
-            List<Watch> watches = byKey.get(keyHash);
-            if (watches != null) {
-                drop(watches, watch -> watch.isTold);
-                List<Watch> told = List.copyOf(watches);
-                told.forEach(watch -> watch.isTold = true);
-                loop.execute(() -> told.forEach(watch -> tell(watch, told))); // the entry is not applied yet
-                byKey.remove(keyHash, List.of());
+            if (byKey.containsKey(keyHash) && changed.add(keyHash)) {
+                loop.execute(() -> tellAll(keyHash)); // the entry is not applied yet
             }
         }
 
@@ -165,17 +175,26 @@ public final class Watches {
             List.copyOf(byKey.keySet()).forEach(this::onChange);
         }
 
-        private void tell(Watch watch, List<Watch> rivals) {
-            byte[] item = partitions.get(store.partition()) == this ? readAgain(watch) : NO_ITEM;
-            send(watch, item.length == 0 ? 0 : watch.leadOf(rivals), item);
+        private void tellAll(long keyHash) {
+            changed.remove(keyHash);
+            List<Watch> watches = byKey.getOrDefault(keyHash, new ArrayList<>());
+            drop(watches, watch -> watch.noticesLeft == 0);
+            watches.forEach(watch -> tell(watch, watches));
+            byKey.remove(keyHash, List.of());
         }
 
-        /** Returns no item if the key is locked or due, or if the partition is closed. */
-        private byte[] readAgain(Watch watch) {
-            ByteWriter result = new ByteWriter();
-            store.read(times.millis(store.partition()), watch.read.again(), 1, result, ITEM_MAX_BYTES);
-            byte[] item = result.length() <= ITEM_MAX_BYTES ? result.toByteArray() : NO_ITEM;
-            return ResultReader.contains(item, Result.ITEM) || ResultReader.contains(item, Result.MISS) ? item : NO_ITEM;
+        /** The gateway must read by itself if the key is locked, if the partition is closed, or if the item is soon due. */
+        private void tell(Watch watch, List<Watch> rivals) {
+            ByteWriter item = new ByteWriter();
+            Served served = store.read(times.millis(store.partition()), watch.read.again(), 1, item, ITEM_MAX_BYTES);
+            if (served.watched().isEmpty()
+                    || served.watched().get(0).dueInMillis() < LIFE_MILLIS
+                    || item.length() > ITEM_MAX_BYTES) {
+                end(watch);
+            } else {
+                watch.noticesLeft--;
+                send(watch, watch.leadOf(rivals), item.toByteArray());
+            }
         }
 
         void drop(Predicate<Watch> which) {
@@ -185,7 +204,8 @@ public final class Watches {
         }
 
         private void drop(List<Watch> watches, Predicate<Watch> which) {
-            claim.shrink(claim.bytes() - watches.stream().filter(which).mapToLong(Watch::bytes).sum());
+            claim.shrink(claim.bytes()
+                    - watches.stream().filter(which).mapToLong(Watch::bytes).sum());
             watches.removeIf(which);
         }
     }

@@ -389,6 +389,57 @@ class WaitingTest {
         assertThat(answers).isEmpty();
     }
 
+    /** The notice for the first waiter's read is delayed until the second waiter has arrived with a newer cas id. */
+    @Test
+    void aWaiterIsNotJudgedByTheNoticeOfAnOlderRead() {
+        Wait first = idle("changed lock " + casOf("lock"));
+        TextClient second = client();
+        second.ask("version");
+        cluster.world().clogLink(SimCluster.host(leader()), host(), 100);
+        other.ask(set("lock", 0, "newer"));
+        other.ask(set("lock", 0, "newest"));
+        List<String> answers = new ArrayList<>();
+
+        second.send(request(5_000, "changed lock " + casOf("lock")), answers::add);
+
+        assertThat(first.answerWithin(500)).isEqualTo("STORED");
+        cluster.runMillis(500);
+        assertThat(answers).isEmpty();
+    }
+
+    @Test
+    void aWatcherNeedsNoReadAfterItsNotice() {
+        Wait wait = idle("changed lock " + casOf("lock"));
+        cluster.world().clogLink(host(), SimCluster.host(leader()), 100);
+
+        other.ask(set("lock", 0, "newer"));
+
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+    }
+
+    @Test
+    void anItemWithTheCasIdZeroIsNotMissing() {
+        Wait wait = idle("changed flag 0");
+
+        other.ask("ms flag 2 E0\r\non");
+
+        assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
+    }
+
+    @Test
+    void changedSeesAnEarlierNoreplyWriteOfAnotherConnection() {
+        TextClient writer = client();
+        TextClient watcher = client();
+        writer.ask("version");
+        watcher.ask("version");
+        cluster.nodes().forEach(node -> cluster.syncDelay(node, 50));
+
+        writer.sendOnly(noreply(set("flag", 0, "on")) + "\r\n");
+        cluster.runMillis(5);
+
+        assertThat(watcher.ask(TextClient.transaction("changed flag 0"))).isEqualTo("STORED");
+    }
+
     @Test
     void aWaiterOutlastsTheLeaderAndItsWatches() {
         Wait wait = idle(TAKE);
@@ -472,6 +523,61 @@ class WaitingTest {
         assertThat(other.ask(request(5_000, "decr jobs 1"))).isEqualTo("STORED");
 
         assertThat(cluster.nowMillis() - sentMillis).isLessThan(SOON_MILLIS);
+    }
+
+    /** Returns waiters for plenty of tickets. The first waiter makes its attempt, and the other waiters stand in the line. */
+    private List<Wait> lineBehindASlowAttempt() {
+        other.ask(set("jobs", 0, "100"));
+        cluster.nodes().forEach(node -> cluster.syncDelay(node, 50));
+        List<Wait> waits = IntStream.range(0, 3)
+                .mapToObj(i -> new Wait(20_000, "decr jobs 1"))
+                .toList();
+        cluster.runMillis(20);
+        return waits;
+    }
+
+    @Test
+    void aClientThatLeavesTheLineGetsNoTicket() {
+        Wait last = lineBehindASlowAttempt().get(2);
+
+        last.connection.endOutput();
+
+        assertThat(last.answerWithin(SOON_MILLIS)).isEqualTo("NOT_STORED");
+        cluster.runMillis(1_000);
+        assertThat(other.value("jobs")).startsWith("98");
+    }
+
+    @Test
+    void aStopBeginsNoAttemptForAWaiterInTheLine() {
+        List<Wait> waits = lineBehindASlowAttempt();
+
+        stopGateway();
+
+        assertThat(waits)
+                .map(wait -> wait.answerWithin(1_000))
+                .containsExactlyInAnyOrder("STORED", "NOT_STORED", "NOT_STORED");
+    }
+
+    /** A frozen rival has missed many chances. The second waiter arrives just before the gateway learns that the chance is gone. */
+    @Test
+    void aWaiterThatArrivesDuringAHeadStartIsNotForgotten() {
+        other.ask(set("jobs", 0, "5"));
+        SimProxy rival = new SimProxy(cluster, 2).awaitReady();
+        cluster.nodes().forEach(node -> cluster.syncDelay(node, 5));
+        IntStream.range(0, 50)
+                .forEach(any -> rival.client().send(request(20_000, "decr jobs 1\r\ncheck lock 0"), answer -> {}));
+        cluster.runMillis(300);
+        rival.process.standStill(10_000 * Clock.NANOS_PER_MILLI);
+        idle("decr jobs 5");
+        TextClient second = client();
+        second.ask("version");
+        cluster.world().clogLink(SimCluster.host(leader()), host(), 20);
+        other.ask("decr jobs 1");
+        long sentMillis = cluster.nowMillis();
+
+        assertThat(second.ask(request(5_000, "decr jobs 1"))).isEqualTo("STORED");
+
+        assertThat(cluster.nowMillis() - sentMillis).isLessThan(250 + 2 * SOON_MILLIS);
     }
 
     @Test
