@@ -81,6 +81,8 @@ final class Backups extends PausingClients<SimCluster> {
     private final List<Hold> forgotten = new ArrayList<>();
     /** The node at which the latest hold was begun. */
     private int holderNode;
+    /** When the latest hold has ended; in the future while the hold may be in force. */
+    private long holdEndMillis;
     /** The last finished backup; null if there is none. */
     private byte[] backup;
     /** False if the last backup has warned that it was made before version 16, which a new cluster reaches only once it is whole. */
@@ -209,6 +211,7 @@ final class Backups extends PausingClients<SimCluster> {
         }
         Hold hold = hold(1 + random.nextInt(HELD_MAX_MILLIS));
         holderNode = cluster.anyNode(random);
+        holdEndMillis = Long.MAX_VALUE;
         TextClient holder = cluster.client(holderNode);
         holder.send("backup hold " + (1 + random.nextInt(1_000_000)) + " " + hold.millis, answer -> {
             hold.ages.forEach(ages::restart);
@@ -216,10 +219,20 @@ final class Backups extends PausingClients<SimCluster> {
             if (answer.equals("OK")) {
                 tryTransaction(hold, holder);
             } else {
-                holder.close();
-                rest(client);
+                endHold(holder);
             }
         });
+    }
+
+    private void endHold(TextClient holder) {
+        holder.close();
+        holdEndMillis = cluster.nowMillis();
+        rest(0);
+    }
+
+    /** Returns the last time at which the client that never releases its holds may have paused transactions. */
+    long heldUntilMillis() {
+        return Math.min(holdEndMillis, cluster.nowMillis());
     }
 
     /** Returns a transaction that needs a lock in each partition. No client needs its keys. */
@@ -241,8 +254,7 @@ final class Backups extends PausingClients<SimCluster> {
                 throw cluster.failure("A hold ends early: it was for " + hold.millis + " ms");
             }
             other.close();
-            holder.close();
-            rest(0);
+            endHold(holder);
         });
     }
 

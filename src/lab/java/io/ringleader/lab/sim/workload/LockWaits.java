@@ -5,13 +5,19 @@ import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Clients that wait for a lock, for tickets of a semaphore, or for both, and give them back. No two clients may hold the lock, and
  * the clients may never hold more tickets than exist. After an error, a client repeats its named request until it succeeds. A
  * client that has only got {@code NOT_STORED} goes away, so a lock that it had taken nevertheless would remain at the end.
+ *
+ * <p>A holder sometimes repeats its request, which must not be called {@code not applied}. Other requests come in a line, and have a
+ * condition that always holds. Only a trouble of their server excuses {@code NOT_STORED}.
  */
 final class LockWaits extends PausingClients<SimCluster> {
     private static final int CLIENTS = 5;
@@ -20,9 +26,12 @@ final class LockWaits extends PausingClients<SimCluster> {
     private static final String SEMAPHORE = "awaited-tickets";
     private static final int HOLD_MAX_MILLIS = 120;
     private static final int LEAVES_ONE_IN = 8;
+    private static final int REPEATS_ONE_IN = 3;
+    private static final int LINE_ONE_IN = 8;
 
     private final Coverage coverage;
     private final WaitTimes times;
+    private final LongSupplier heldUntilMillis;
     private int lastName;
 
     // What clients hold for certain: from the answer STORED until they send the release
@@ -34,10 +43,12 @@ final class LockWaits extends PausingClients<SimCluster> {
 
     private long freeSinceMillis;
 
-    LockWaits(SimCluster cluster, Random random, Coverage coverage, WaitTimes times) {
+    /** @param heldUntilMillis the last time at which another client has paused all transactions */
+    LockWaits(SimCluster cluster, Random random, Coverage coverage, WaitTimes times, LongSupplier heldUntilMillis) {
         super(cluster, random, CLIENTS);
         this.coverage = coverage;
         this.times = times;
+        this.heldUntilMillis = heldUntilMillis;
         pauseMaxMillis = 300;
     }
 
@@ -53,7 +64,32 @@ final class LockWaits extends PausingClients<SimCluster> {
 
     @Override
     void begin(int client) {
-        new Turn(client).acquire();
+        if (random.nextInt(LINE_ONE_IN) == 0) {
+            awaitWhatAlwaysHolds(client);
+        } else {
+            new Turn(client).acquire();
+        }
+    }
+
+    private void awaitWhatAlwaysHolds(int client) {
+        String request = TextClient.transaction("wait " + Draws.pick(random, 1, 3, 10) + "\r\ncheck awaited-nothing 0");
+        long sentMillis = cluster.nowMillis();
+        TextClient first = connected(client);
+        int server = servers[client];
+        TextClient second = cluster.client(server);
+        List<String> answers = new ArrayList<>();
+        Consumer<String> then = answer -> {
+            if (answer.equals("NOT_STORED") && times.isCalmAt(server, sentMillis)) {
+                throw cluster.failure("A waiter misses a condition that always holds, at server " + server);
+            }
+            answers.add(answer);
+            if (answers.size() == 2) {
+                second.close();
+                rest(client);
+            }
+        };
+        first.send(request, then);
+        second.send(request, then);
     }
 
     private final class Turn {
@@ -67,11 +103,15 @@ final class LockWaits extends PausingClients<SimCluster> {
             this.client = client;
         }
 
-        void acquire() {
+        private String request() {
             int millis = Draws.pick(random, 0, 1, 30, 300, 2_000, 2_000);
-            String request = TextClient.transaction("wait " + millis + "\r\nonce take" + name + " 0\r\n"
+            return TextClient.transaction("wait " + millis + "\r\nonce take" + name + " 0\r\n"
                     + (locks == 0 ? "" : TextClient.store("add", LOCK, 0, "by" + name) + "\r\n")
                     + (tickets == 0 ? "" : "decr " + SEMAPHORE + " " + tickets + "\r\n"));
+        }
+
+        void acquire() {
+            String request = request();
             long sentMillis = cluster.nowMillis();
             TextClient connection = connected(client);
             Consumer<String> then = answer -> onAnswer(answer, sentMillis);
@@ -89,7 +129,7 @@ final class LockWaits extends PausingClients<SimCluster> {
         }
 
         private void onAnswer(String answer, long sentMillis) {
-            long sinceMillis = Math.max(sentMillis, freeSinceMillis);
+            long sinceMillis = Math.max(Math.max(sentMillis, freeSinceMillis), heldUntilMillis.getAsLong());
             // During a trouble, another client may have got the lock without an answer so far.
             if (possibleHolders == 0 && times.isCalmSince(sinceMillis)) {
                 times.requireInTime(servers[client], sinceMillis, "take" + name + " gets " + answer);
@@ -117,11 +157,23 @@ final class LockWaits extends PausingClients<SimCluster> {
             if (freeSinceMillis > sentMillis) {
                 coverage.saw(Sight.LOCK_AWAITED);
             }
-            cluster.world().after(random.nextInt(HOLD_MAX_MILLIS), () -> {
-                heldLocks -= locks;
-                heldTickets -= tickets;
-                release();
+            cluster.world()
+                    .after(random.nextInt(HOLD_MAX_MILLIS), random.nextInt(REPEATS_ONE_IN) == 0 ? this::repeat : this::endHold);
+        }
+
+        private void repeat() {
+            reconnect(client, cluster.anyServer(random)).send(request(), answer -> {
+                if (answer.startsWith("SERVER_ERROR not applied")) {
+                    throw cluster.failure("A committed waiter is reported as not applied: take" + name + " gets " + answer);
+                }
+                endHold();
             });
+        }
+
+        private void endHold() {
+            heldLocks -= locks;
+            heldTickets -= tickets;
+            release();
         }
 
         private void release() {

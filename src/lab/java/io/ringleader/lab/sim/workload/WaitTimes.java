@@ -42,6 +42,10 @@ record WaitTimes(Scene scene, Answers.Load load) {
         }
     }
 
+    boolean isCalmAt(int server, long sinceMillis) {
+        return scene.harmAt(server, sinceMillis - UNREST_MILLIS).isEmpty();
+    }
+
     boolean isCalmSince(long millis) {
         return load.keepsUp() && scene.harmSince(millis - UNREST_MILLIS).isEmpty();
     }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /** The kinds of clients that check the contents of their answers. Each run draws a few kinds. */
 public enum Workload {
@@ -55,6 +56,7 @@ public enum Workload {
         Mix mix = history.mix;
         PartitionAges ages = kinds.contains(LIFETIMES) || kinds.contains(BACKUPS) ? new PartitionAges(scene) : null;
         List<Clients> all = new ArrayList<>();
+        LongSupplier heldUntilMillis = () -> 0;
         for (Workload kind : kinds) {
             all.add(
                     switch (kind) {
@@ -70,6 +72,7 @@ public enum Workload {
                             Backups backups = new Backups(
                                     scene, random, coverage, ages, witnesses(all), load.mayFill(), isCareful);
                             all.add(backups.counters);
+                            heldUntilMillis = backups::heldUntilMillis;
                             yield backups;
                         }
                         case KEY_LISTS -> new KeyLists(scene, random, coverage, load.keepsUp());
@@ -91,7 +94,7 @@ public enum Workload {
         }
         if (kinds.contains(LOCKS)) {
             WaitTimes times = new WaitTimes(scene, load);
-            all.add(new LockWaits(cluster, random, coverage, times));
+            all.add(new LockWaits(cluster, random, coverage, times, heldUntilMillis));
             all.add(new FlagWaits(cluster, random, coverage, times));
         }
         return all;
