@@ -158,13 +158,16 @@ final class LockWaits extends PausingClients<SimCluster> {
                 coverage.saw(Sight.LOCK_AWAITED);
             }
             cluster.world()
-                    .after(random.nextInt(HOLD_MAX_MILLIS), random.nextInt(REPEATS_ONE_IN) == 0 ? this::repeat : this::endHold);
+                    .after(
+                            random.nextInt(HOLD_MAX_MILLIS),
+                            random.nextInt(REPEATS_ONE_IN) == 0 ? this::repeat : this::endHold);
         }
 
         private void repeat() {
             reconnect(client, cluster.anyServer(random)).send(request(), answer -> {
                 if (answer.startsWith("SERVER_ERROR not applied")) {
-                    throw cluster.failure("A committed waiter is reported as not applied: take" + name + " gets " + answer);
+                    throw cluster.failure(
+                            "A committed waiter is reported as not applied: take" + name + " gets " + answer);
                 }
                 endHold();
             });
