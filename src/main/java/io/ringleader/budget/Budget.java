@@ -75,7 +75,8 @@ public final class Budget {
             return Math.max(0, heldBytes - ownBytes()) * heapPerByte;
         }
 
-        private long ownBytes() {
+        /** Returns how much of the common part needs no {@link SpareHeap}. */
+        public long ownBytes() {
             return commonBytes - commonBytes / 4 * 3;
         }
     }
