@@ -60,7 +60,7 @@ for _ in 1 2 3; do
     since "$began" >> "$work/restore"
     measure_pause >> "$work/repartition" &
     prober=$!
-    bin/ringleader repartition --config "$config" --partitions 32 --yes | grep ERRORS
+    bin/ringleader repartition --config "$config" --partitions 32 --yes | grep 'will be closed'
     wait "$prober"
     prober=
     stop_cluster

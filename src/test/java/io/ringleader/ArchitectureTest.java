@@ -123,7 +123,7 @@ class ArchitectureTest {
                 and(belowNode, "node.cluster", "node.apply", "node.persist", "node.replica", "node.transaction");
         arrows.put("node.admin", and(belowAdmin, "node.repartition"));
         arrows.put("node.status", and(belowAdmin, "node.admin"));
-        arrows.put("node.link", and(belowAdmin, "node.peer", "node.admin", "node.status"));
+        arrows.put("node.link", and(belowAdmin, "node.peer", "node.repartition", "node.admin", "node.status"));
         arrows.put("node", belowNode);
         arrows.put("backup", List.of("loop", "raft", "store", "storage", "net", "config", "node.persist"));
         arrows.put("page", List.of());

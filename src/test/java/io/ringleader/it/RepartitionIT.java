@@ -2,6 +2,10 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.config.ClusterConfig;
+import io.ringleader.config.ConfigFile;
+import io.ringleader.config.RepartitionOrder;
+import io.ringleader.config.RepartitionOrder.Step;
 import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.SocketClient;
@@ -9,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,8 +53,6 @@ class RepartitionIT {
             }
             assertThat(processes.run(repartition(cluster, 16)).with(0))
                     .contains("partitions = 16", "first_partitions = 8");
-            proxy.awaitLog("the cluster was repartitioned");
-            startProxy(cluster);
             ProcessProxy old = new ProcessProxy(processes, oldJar, cluster.clientAddresses());
             old.awaitReady();
             try (SocketClient client = old.connect()) {
@@ -86,6 +89,85 @@ class RepartitionIT {
                     .isEqualTo("STORED");
             assertThat(Long.parseLong(client.command("ms lock 3 ME c\r\nyou").substring("HD c".length())))
                     .isGreaterThan(Long.parseLong(token));
+        }
+    }
+
+    @Test
+    @Timeout(300)
+    void theClientsOfAProxyOnlyWaitAndAProxyOfTheLastReleaseEnds() throws Exception {
+        Path oldJar = EarlierRelease.of("1.2.0").jar();
+        ProcessCluster cluster = ProcessCluster.started(processes, Map.of("cluster.allow_proxies", true));
+        startProxy(cluster);
+        ProcessProxy old = new ProcessProxy(processes, oldJar, cluster.clientAddresses());
+        old.awaitReady();
+        try (SocketClient counter = proxy.connect();
+                SocketClient holder = proxy.connect();
+                Workers workers = new Workers()) {
+            counter.set("count", "0");
+            holder.set("lock", "holder");
+            assertThat(holder.command("begin")).isEqualTo("OK");
+            assertThat(holder.command("delete lock")).isEqualTo("DELETED");
+            workers.start(() -> {
+                while (!workers.isStopping()) {
+                    assertThat(counter.command("incr count 1"))
+                            .isEqualTo(Integer.toString(transfers.incrementAndGet()));
+                }
+            });
+
+            assertThat(processes.run(repartition(cluster, 16)).with(0))
+                    .contains("Pausing the proxies")
+                    .doesNotContain("busy");
+
+            assertThat(holder.command("commit")).isEqualTo("COMMITTED");
+            assertThat(holder.get("lock")).isEmpty();
+            awaitTransfers();
+            workers.join();
+        }
+        old.awaitLog("the cluster was repartitioned");
+    }
+
+    @Test
+    @Timeout(300)
+    void aRepartitionThatAnOldReleaseHasBegunEndsBesideItsNodesButNoNewOneBegins() throws Exception {
+        Path oldJar = EarlierRelease.of("1.2.0").jar();
+        ProcessCluster cluster = new ProcessCluster(processes, Map.of());
+        cluster.node(1).withJar(oldJar);
+        cluster.start();
+        try (SocketClient client = cluster.node(2).connect()) {
+            client.set("key", "kept");
+        }
+        assertThat(processes.run(repartition(cluster, 16)).with(1))
+                .contains("needs release 1.3.0 or later on all nodes", "Upgrade nodes [1]")
+                .doesNotContain("Closing");
+
+        closeAsAnOldCommand(cluster, 16);
+
+        assertThat(processes.run(repartition(cluster, 16)).with(0))
+                .contains("An earlier repartition is unfinished", "The cluster serves with 16 partitions");
+        assertThat(cluster.node(2).stats("settings")).containsEntry("cluster_version", "15");
+        try (SocketClient client = cluster.node(2).connect()) {
+            assertThat(client.get("key")).contains("kept");
+        }
+    }
+
+    /** Sends the first two orders to node 1, as a command of its release does before it is killed. */
+    private static void closeAsAnOldCommand(ProcessCluster cluster, int partitions) throws Exception {
+        ClusterConfig config = ConfigFile.load(Path.of(cluster.config()));
+        long id =
+                HexFormat.fromHexDigitsToLong(cluster.node(1).stats("settings").get("cluster_id"));
+        long operand = 0;
+        try (SocketClient client = cluster.node(1).connect()) {
+            for (Step step : List.of(Step.CHECK, Step.CLOSE)) {
+                String order = new RepartitionOrder(step, id, 1, partitions, false, operand)
+                        .line(config.name(), config.peerSecret());
+                Await.until(
+                        "node 1 has done " + step,
+                        PATIENCE,
+                        () -> client.command(order).startsWith("OK"));
+                operand = step == Step.CHECK
+                        ? Long.parseLong(client.command(order).split(" ")[1])
+                        : 0;
+            }
         }
     }
 

@@ -76,7 +76,7 @@ final class ClientBackpressure implements Budget.Waiter {
     // ---- admission
 
     /**
-     * @param toPartition the partition of a single key; otherwise {@link ClientMemory#severalPartitions}
+     * @param toPartition the partition of a single key; otherwise {@link ClientMemory#SEVERAL_PARTITIONS}
      * @param ofKey the hash of that single key
      */
     boolean admitCommands(Request first, int count, int toPartition, long ofKey) {
@@ -152,8 +152,9 @@ final class ClientBackpressure implements Budget.Waiter {
      * it could show a part of a transaction if it were divided. The reserve has room for all its keys.
      */
     private boolean claimForQuietGet() {
-        partition = services.memory().severalPartitions;
-        return queue.size() < services.pipelineMaxCommands() && claim.grow(queue.chargedBytes() + bytes, partition);
+        partition = ClientMemory.SEVERAL_PARTITIONS;
+        return queue.size() < services.pipelineMaxCommands()
+                && claim.grow(queue.chargedBytes() + bytes, ClientMemory.lane(partition));
     }
 
     /** Claims room for a request behind other commands. Such a request does not wait in the budget. */
@@ -179,14 +180,14 @@ final class ClientBackpressure implements Budget.Waiter {
      */
     private boolean claimInLane() {
         int lane = lane();
-        return claim.grow(bytes, lane, lane == partition ? services.memory().sideLane(partition) : partition);
+        int usual = ClientMemory.lane(partition);
+        return claim.grow(bytes, lane, lane == usual ? ClientMemory.sideLane(partition) : usual);
     }
 
     private int lane() {
-        ClientMemory memory = services.memory();
-        boolean wouldStepAside = partition != memory.severalPartitions
+        boolean wouldStepAside = partition != ClientMemory.SEVERAL_PARTITIONS
                 && services.router().status.wouldStepAside(partition, isWrite, keyHash);
-        return wouldStepAside ? memory.sideLane(partition) : partition;
+        return wouldStepAside ? ClientMemory.sideLane(partition) : ClientMemory.lane(partition);
     }
 
     boolean hasClaimed() {
@@ -230,7 +231,7 @@ final class ClientBackpressure implements Budget.Waiter {
     }
 
     void onSteppedAside(int inPartition) {
-        claim.moveAside(inPartition, services.memory().sideLane(inPartition));
+        claim.moveAside(ClientMemory.lane(inPartition), ClientMemory.sideLane(inPartition));
     }
 
     @Override

@@ -30,7 +30,7 @@ final class Intake implements RequestHandler {
     private final Departure departure;
 
     // The request that begin() has announced
-    /** The partition of a single key; otherwise {@link ClientMemory#severalPartitions}. */
+    /** The partition of a single key; otherwise {@link ClientMemory#SEVERAL_PARTITIONS}. */
     private int partition;
     /** The hash of a single key; otherwise 0. */
     private long keyHash;
@@ -64,7 +64,7 @@ final class Intake implements RequestHandler {
     public boolean begin(Request first, int commands) {
         services.admission().wantsData(session, client.lastInputNanos());
         boolean hasOneKey = commands == 1 && !first.isForAllKeys() && !first.isForCluster();
-        partition = hasOneKey ? partitionOf(first) : services.memory().severalPartitions;
+        partition = hasOneKey ? partitionOf(first) : ClientMemory.SEVERAL_PARTITIONS;
         keyHash = hasOneKey ? hashOf(first) : 0;
         firstNumber = queue.tail();
         multiKeyGet = commands > 1 && !first.isWrite() ? new MultiKeyGet(firstNumber, commands) : null;
@@ -78,7 +78,7 @@ final class Intake implements RequestHandler {
             backpressure.refuse(request, queue.tail() == firstNumber);
         } else if (request.storesAtTransactionKey()) {
             addMistake(request, TransactionText.NO_ITEM);
-        } else if (partition != services.memory().severalPartitions) {
+        } else if (partition != ClientMemory.SEVERAL_PARTITIONS) {
             addPlain(request, partition, keyHash);
         } else if (request.isForAllKeys()) {
             addFlush(request);

@@ -107,6 +107,10 @@ final class KeyWatch implements Encodable, ResultHandler {
         return place;
     }
 
+    void reroute() {
+        line.forEach(place -> place.waiter.reroute());
+    }
+
     private void removeIfUnused() {
         if (line.isEmpty() && turn == null) {
             all.remove(this, key);
@@ -133,10 +137,10 @@ final class KeyWatch implements Encodable, ResultHandler {
         }
     }
 
-    /** Begins a read, now or after the read in flight. */
+    /** Begins a read, now or after the read in flight. The end of a pause reads all keys. */
     void read() {
         needsRead = isReading;
-        if (!isReading && !line.isEmpty()) {
+        if (!isReading && !line.isEmpty() && !all.isPaused()) {
             isReading = true;
             lastRead = all.nextReadId();
             rivalsLead = 0;

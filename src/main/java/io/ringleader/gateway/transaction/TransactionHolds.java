@@ -90,6 +90,8 @@ public final class TransactionHolds {
     /** By holder: the holds of clients. A hold stays here until it is released. */
     private final Map<Integer, Span> ofClients = new HashMap<>();
 
+    private int openPolls;
+
     public TransactionHolds(Router router, Coordinator coordinator, Clock clock) {
         this.router = router;
         this.coordinator = coordinator;
@@ -245,9 +247,15 @@ public final class TransactionHolds {
     /** @param waitNanos for so long, a partition with a prepared transaction is asked again */
     private void poll(Encodable command, long waitNanos, Consumer<Answers> onDone) {
         Poll poll = new Poll(command, waitNanos, onDone);
+        openPolls++;
         for (int partition = 0; partition < router.partitions(); partition++) {
             poll.ask(partition);
         }
+    }
+
+    /** Returns whether a partition may still be asked again, even if the router has no command now. */
+    public boolean isPolling() {
+        return openPolls > 0;
     }
 
     private final class Poll implements ResultHandler {
@@ -301,6 +309,7 @@ public final class TransactionHolds {
             expect(missing > 0, "each partition answers a hold once");
             missing--;
             if (missing == 0) {
+                openPolls--;
                 onDone.accept(new Answers(failure, roundTripNanos));
             }
         }

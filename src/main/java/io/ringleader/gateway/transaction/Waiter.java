@@ -102,8 +102,16 @@ public final class Waiter {
         }
         if (hasAttempted || places.stream().allMatch(place -> place.hasFailed || (place.hasHeld && !keepsTurn))) {
             onVerdict(Vote.NO, null);
+        } else if (all.isPaused()) {
+            all.afterPause(() -> end(keepsTurn));
         } else if (makesAttempts()) {
             attempt(hasWon -> {});
+        }
+    }
+
+    void reroute() {
+        if (makesAttempts()) {
+            plan.reroute(all.router);
         }
     }
 

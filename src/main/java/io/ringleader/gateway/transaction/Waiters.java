@@ -8,6 +8,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
 import io.ringleader.store.command.Part;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -47,11 +48,15 @@ public final class Waiters {
     private final SortedSet<Waiter> byDeadline = new TreeSet<>(
             Comparator.<Waiter>comparingLong(each -> each.deadlineNanos).thenComparingLong(each -> each.number));
 
+    /** Ends the waiters that were due during a pause, and still need their only attempt or read. */
+    private final List<Runnable> dueInPause = new ArrayList<>();
+
     private long lastNumber;
     private long lastReadId;
     private int round;
     private boolean hasNotices;
     private boolean isStopped;
+    private boolean isPaused;
 
     public Waiters(Budget.Size size, Coordinator coordinator, Loop loop) {
         this.coordinator = coordinator;
@@ -125,6 +130,34 @@ public final class Waiters {
         return !watches.isEmpty();
     }
 
+    // ---- a repartition
+
+    /** Begins no further read, and ignores notices. So only the reads in flight can still lead to attempts. */
+    public void pause() {
+        isPaused = true;
+    }
+
+    boolean isPaused() {
+        return isPaused;
+    }
+
+    void afterPause(Runnable end) {
+        dueInPause.add(end);
+    }
+
+    /** Called when the router has other partitions. No attempt is in flight, so each waiter has a place at a watch. */
+    public void reroute() {
+        watches.values().forEach(KeyWatch::reroute);
+    }
+
+    /** Reads all keys, which also asks their present leaders for notices. */
+    public void resume() {
+        isPaused = false;
+        watches.values().forEach(KeyWatch::read);
+        dueInPause.forEach(Runnable::run);
+        dueInPause.clear();
+    }
+
     // ---- watches
 
     /** Lets reads ask for notices if all nodes know them. Until then, only the read in each second finds a change. */
@@ -155,7 +188,7 @@ public final class Waiters {
 
     private void onNotice(ChangeNotice notice) {
         Map.Entry<Key, KeyWatch> found = watches.ceilingEntry(new Key(notice.keyHash(), new byte[0]));
-        if (found != null && found.getKey().hash == notice.keyHash()) {
+        if (!isPaused && found != null && found.getKey().hash == notice.keyHash()) {
             found.getValue().onNotice(notice);
         }
     }

@@ -169,6 +169,25 @@ class MultiKeyGetTest extends SessionHarness {
     }
 
     @Test
+    void aChangeAfterAPartWasSentIsAlsoNoticedInTheShortLogsAfterARepartition() {
+        hear();
+        String large = "x".repeat(ClientSide.ANSWERS_MAX_BYTES - 100);
+        client.says("get " + one + " " + two + "\r\n");
+        answer(side.next(), HEARD, HEARD, large);
+        side.services.pause().begin();
+        answer(side.next(), HEARD, HEARD, large);
+        assertThat(client.heard()).startsWith("VALUE " + one);
+        assertThat(side.services.pause().checkQuiet()).isTrue();
+
+        side.services.pause().reroute();
+        side.services.loop().execute(side.services.pause()::end);
+        client.drains();
+        answer(side.next(), 2, 0, two, large, 2);
+
+        assertThat(client.heard()).startsWith("SERVER_ERROR not read: a transaction has changed");
+    }
+
+    @Test
     void aRepeatedValueIsAcceptedIfItIsUnchanged() {
         hear();
         String large = "x".repeat(ClientSide.ANSWERS_MAX_BYTES - 100);

@@ -149,6 +149,7 @@ class RepartitionStepsTest {
         StockedCluster cluster = new StockedCluster(3, 3);
         SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
         cluster.repartitionUntil(DRAIN);
+        cluster.runMillis(cluster.options().commandTimeoutMillis);
         assertThat(proxy.client().ask("get key0"))
                 .isEqualTo("SERVER_ERROR not read: the cluster is being repartitioned");
         for (String write :

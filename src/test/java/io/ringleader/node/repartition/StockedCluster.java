@@ -7,23 +7,28 @@ import io.ringleader.cli.client.Members;
 import io.ringleader.cli.repartition.Repartition;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
+import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.node.status.ReplicaFacts;
 import io.ringleader.store.command.Closure;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A cluster with four partitions and some items, on which a test runs the real command. */
 public final class StockedCluster extends OneThreadCluster {
     // The lines with which the command announces its steps begin with these words.
+    public static final String PAUSE = "Pausing";
     public static final String CLOSE = "Closing";
     public static final String DRAIN = "Waiting";
     public static final String CUT = "Cutting";
@@ -35,11 +40,19 @@ public final class StockedCluster extends OneThreadCluster {
     private static final String GET_ALL =
             IntStream.range(0, ITEMS).mapToObj(i -> " key" + i).collect(Collectors.joining("", "gets", ""));
 
+    /** What the commands have printed. */
+    final List<String> lines = new ArrayList<>();
+
     private final String items;
     private final Map<String, Runnable> events = new HashMap<>();
 
     public StockedCluster(int nodes, int replicas) {
+        this(nodes, replicas, options -> {});
+    }
+
+    StockedCluster(int nodes, int replicas, Consumer<ClusterOptions> choices) {
         super(1, options -> {
+            choices.accept(options);
             options.nodes = nodes;
             options.replicas = replicas;
             options.spares = 1;
@@ -58,12 +71,12 @@ public final class StockedCluster extends OneThreadCluster {
 
     Repartition command(Closure target, Optional<String> secret, Integer... without) {
         return new Repartition(
-                Members.of(file(ring()), new Terminal(this, 600_000)),
-                secret,
-                target,
-                Set.of(without),
-                line -> Optional.ofNullable(events.remove(line.split(" ", 2)[0]))
-                        .ifPresent(Runnable::run));
+                Members.of(file(ring()), new Terminal(this, 600_000)), secret, target, Set.of(without), this::onLine);
+    }
+
+    private void onLine(String line) {
+        lines.add(line);
+        Optional.ofNullable(events.remove(line.split(" ", 2)[0])).ifPresent(Runnable::run);
     }
 
     public Repartition.Outcome repartition(Closure target, Integer... without) throws InterruptedException {
