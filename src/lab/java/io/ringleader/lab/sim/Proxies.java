@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -47,7 +48,8 @@ public final class Proxies {
     /** The processes that have not been ready yet. */
     private final Set<SimProxy> starting = new HashSet<>();
 
-    private final Set<SimProxy> withoutId = new HashSet<>();
+    /** By process: its last incarnation. A process borrows another id after a repartition. */
+    private final Map<SimProxy, Long> incarnations = new HashMap<>();
 
     /** By incarnation: the id that was lent with it. */
     private final Map<Long, Integer> lent = new HashMap<>();
@@ -168,7 +170,7 @@ public final class Proxies {
         latest.values().forEach(this::look);
         old.exitReason().ifPresent(reason -> requireCause(old, reason));
         starting.remove(old);
-        withoutId.remove(old);
+        incarnations.remove(old);
         start(proxy, members());
     }
 
@@ -197,7 +199,6 @@ public final class Proxies {
         Map<String, String> passwords = options.logsIn ? options.passwords : Map.of();
         latest.put(proxy, new SimProxy(cluster, proxy, servers, passwords, own::addTo));
         starting.add(get(proxy));
-        withoutId.add(get(proxy));
     }
 
     /** Kills the proxy without resetting its connections. */
@@ -232,18 +233,17 @@ public final class Proxies {
     }
 
     private void look(SimProxy process) {
-        if (!starting.contains(process)) {
+        if (!starting.contains(process) && cluster.repartitions() == 0) {
             return;
         }
         ProxyFacts facts = process.proxy.facts();
-        if (facts.id() != 0 && withoutId.remove(process)) {
+        if (facts.id() != 0 && !Objects.equals(incarnations.put(process, facts.incarnation()), facts.incarnation())) {
             cluster.note(process.host + " has the id " + facts.id() + " and the incarnation " + facts.incarnation());
             if (lent.put(facts.incarnation(), facts.id()) != null) {
                 throw cluster.failure("An incarnation is lent twice: " + facts.incarnation());
             }
         }
-        if (facts.trouble().isEmpty()) {
-            starting.remove(process);
+        if (facts.trouble().isEmpty() && starting.remove(process)) {
             process.readyMillis = cluster.nowMillis();
         }
     }

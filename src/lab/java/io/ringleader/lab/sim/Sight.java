@@ -83,6 +83,8 @@ public enum Sight {
     REPARTITIONED("repartition: one has finished"),
     REPARTITIONED_AGAIN("repartition: a second one has finished"),
     REPARTITIONED_WITHOUT("repartition: one has finished without a node"),
+    REPARTITION_UNNOTICED("repartition: the clients of proxies have only waited"),
+    PAUSED_PROXY_HIT("repartition: a fault was aimed at a proxy during one"),
     REPARTITION_INTERRUPTED("repartition: one was interrupted"),
     REVERTED_ACROSS_REPARTITION("repartition: machines were reverted to their old partitions"),
     PARTITION_KEYS_ADDED("repartition: one has switched partition keys on"),

@@ -61,6 +61,7 @@ import java.util.stream.Stream;
  *   <li>Durability: all nodes lose their power at once. Every acknowledged write must be there at every node.
  *   <li>Disaster, in some runs: more is lost than Raft survives, and {@code recover} must help, see {@link Disaster}.
  *       In other runs, operators make {@link Mistakes}, or a node gets a new disk behind slow links ({@link SlowRefill}).
+ *       An ordinary day with proxies often ends with a {@link CalmRepartition}.
  * </ol>
  *
  * <p>Until the disaster, the run checks every step of every replica, every answer ({@link Answers}), the zones
@@ -200,6 +201,7 @@ public final class Simulation {
                 requireFlushUndo();
                 runLastPhase();
                 cluster.proxies().awaitLinks();
+                runCalmRepartition();
             });
         } catch (SimulationFailure e) {
             failure = Optional.of(e);
@@ -546,6 +548,15 @@ public final class Simulation {
             if (new FlushInPipeline(cluster, random).run()) {
                 coverage.saw(Sight.FLUSH_IN_PIPELINE);
             }
+        }
+    }
+
+    private void runCalmRepartition() {
+        if (plan.calmFactor > 1) {
+            scene.disturb("repartition");
+            zones.stop();
+            new CalmRepartition(cluster, random).run(plan.calmFactor);
+            coverage.saw(Sight.REPARTITION_UNNOTICED);
         }
     }
 
