@@ -153,8 +153,9 @@ final class Dialler {
      * Dials all addresses at which a member without a link may be.
      *
      * @param newest a description with the newest ring; empty before the first answer
+     * @param isUrgent whether a failed attempt is repeated without a pause, because all clients wait for a repartition
      */
-    void dialMissing(Optional<NodeDescription> newest) {
+    void dialMissing(Optional<NodeDescription> newest, boolean isUrgent) {
         List<Integer> missing = newest.stream()
                 .flatMap(node -> node.ring().nodeIds().stream())
                 .filter(id -> !byNode.containsKey(id))
@@ -169,10 +170,11 @@ final class Dialler {
         wanted.addAll(named);
         targets.values()
                 .removeIf(target -> !wanted.contains(target) && !seeds.contains(target) && target.link.isClosed());
+        long pauseNanos = isUrgent ? 0 : REDIAL_NANOS;
         for (Target target : wanted) {
             if (byNode.containsKey(target.node) && !named.contains(target)) {
                 search(target);
-            } else if (target.link == null || (target.link.isClosed() && hasPaused(target, REDIAL_NANOS))) {
+            } else if (target.link == null || (target.link.isClosed() && hasPaused(target, pauseNanos))) {
                 dial(target);
             }
         }
