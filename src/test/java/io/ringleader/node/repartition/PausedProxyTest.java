@@ -161,12 +161,12 @@ class PausedProxyTest {
         client.ask("version");
         cluster.nodes().forEach(node -> cluster.world().delayLink(SimCluster.host(node), proxy.host, 100));
         // The first read is in flight when the pause begins, so the second waiter has had no read at its deadline.
+        TextClient first = proxy.client();
+        String check = "wait 60000\r\ncheck free 1\r\n";
+        String add = TextClient.transaction("wait 200\r\n" + TextClient.store("add", "free", 0, "x") + "\r\n");
         cluster.before(PAUSE, () -> {
-            proxy.client().send(TextClient.transaction("wait 60000\r\ncheck free 1\r\n"), any -> {});
-            cluster.runMillis(20);
-            client.send(
-                    TextClient.transaction("wait 130\r\n" + TextClient.store("add", "free", 0, "x") + "\r\n"),
-                    answers::add);
+            cluster.world().after(50, () -> first.send(TextClient.transaction(check), any -> {}));
+            cluster.world().after(70, () -> client.send(add, answers::add));
         });
 
         cluster.repartition();
