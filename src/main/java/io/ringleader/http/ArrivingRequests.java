@@ -39,6 +39,11 @@ final class ArrivingRequests {
         });
     }
 
+    /** Returns the task of the calling thread. */
+    Future<?> current() {
+        return current.get();
+    }
+
     /** Called by the thread of a request when the whole request has come. */
     synchronized void complete() {
         waiting.remove(current.get());

@@ -4,12 +4,14 @@ import com.sun.net.httpserver.HttpExchange;
 import io.ringleader.loop.Clock;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.concurrent.Future;
 
 /** Sends the reply to one request. If the client reads slowly, the calling thread waits. */
 final class ReplyWriter {
     private static final long STUCK_NANOS = 30_000_000_000L;
 
     private final HttpExchange exchange;
+    private final Future<?> request;
     private final Clock clock;
     /**
      * The time at which the last write was complete. Before the first write, this is the time of the request. If this
@@ -17,7 +19,9 @@ final class ReplyWriter {
      */
     private volatile long movedNanos;
 
-    ReplyWriter(HttpExchange exchange, Clock clock) {
+    /** @param request the task that uses this writer */
+    ReplyWriter(HttpExchange exchange, Future<?> request, Clock clock) {
+        this.request = request;
         this.exchange = exchange;
         this.clock = clock;
         movedNanos = clock.monotonicNanos();
@@ -67,7 +71,7 @@ final class ReplyWriter {
     /** Disconnects a client that has not read for half a minute. Any thread may call this. */
     void closeIfStuck() {
         if (clock.monotonicNanos() - movedNanos > STUCK_NANOS) {
-            exchange.close();
+            request.cancel(true); // the interrupt closes the socket. Closing the exchange would wait for the client
         }
     }
 }

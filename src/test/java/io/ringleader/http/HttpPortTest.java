@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -43,6 +44,7 @@ class HttpPortTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final AtomicLong tasks = new AtomicLong();
     private final AtomicLong skippedNanos = new AtomicLong();
     private final List<NodeConfig> nodes = new ArrayList<>();
     private final Map<Integer, HttpPort> ports = new ConcurrentHashMap<>();
@@ -74,7 +76,10 @@ class HttpPortTest {
                 listener -> listenToRaft(node.id(), listener),
                 nodes);
         return new HttpPort(
-                node.id(), node.http().orElseThrow(), surroundings, new SkippingClock(), descriptors, threads::execute);
+                node.id(), node.http().orElseThrow(), surroundings, new SkippingClock(), descriptors, task -> {
+                    tasks.incrementAndGet();
+                    threads.execute(task);
+                });
     }
 
     private void listenToRaft(int node, BiConsumer<Long, String> listener) {
@@ -235,6 +240,34 @@ class HttpPortTest {
             assertThat(livez(1)).startsWith("HTTP/1.1 200 ");
 
             assertThat(socket.getInputStream().readAllBytes()).hasSizeLessThan(50 << 20);
+        }
+    }
+
+    /** The reply to HEAD has no body, so the thread of the request waits inside the server of the JDK. */
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(strings = {"GET", "HEAD"})
+    void aClientThatSendsRequestsButReadsNoRepliesIsDisconnectedAtLast(String method) throws IOException {
+        String head = method + " /livez HTTP/1.1\r\nHost: a\r\n";
+        byte[] requests = (head + "\r\n").repeat(100).getBytes(StandardCharsets.US_ASCII);
+        try (Socket socket = say(1, head)) {
+            Future<?> sending = threads.submit(() -> {
+                while (true) {
+                    socket.getOutputStream().write(requests);
+                }
+            });
+            AtomicLong lastCount = new AtomicLong(-1);
+            Await.until("the replies stall", Duration.ofSeconds(35), () -> {
+                long count = tasks.get();
+                assertThat(livez(1)).startsWith("HTTP/1.1 200 ");
+                return lastCount.getAndSet(count) + 2 >= count && count > 1_000;
+            });
+
+            Await.until("the client is disconnected", SOON, () -> {
+                skippedNanos.addAndGet(31_000_000_000L);
+                assertThat(livez(1)).startsWith("HTTP/1.1 200 ");
+                return sending.isDone();
+            });
         }
     }
 

@@ -50,8 +50,9 @@ record Descriptors(long max, long reserved, long passing) {
 
     /** Returns how many descriptors this process may open. Java has already raised the soft limit to the hard limit. */
     static long maxOfProcess() {
-        return ManagementFactory.getPlatformMXBean(UnixOperatingSystemMXBean.class)
-                .getMaxFileDescriptorCount();
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount()
+                : Long.MAX_VALUE; // Windows has no such limit
     }
 
     /**
