@@ -9,13 +9,14 @@ import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.ReadKeys;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ClosureTest {
     private final Participant here = new Participant();
 
     private boolean isFinal() {
-        return here.store.beginCapture().isFinal();
+        return here.store.isFinal();
     }
 
     @Test
@@ -71,6 +72,37 @@ class ClosureTest {
         assertThat(here.listed()).containsExactly("k=v");
     }
 
+    /** Leaves more expired and flushed items than a few entries remove. */
+    private void hideManyItems() {
+        for (String prefix : List.of("expired", "page")) {
+            here.plain(IntStream.range(0, 2_000)
+                    .mapToObj(i -> Command.set(prefix + i, 0, prefix.equals("page") ? 0 : 1, "v"))
+                    .toArray(Command[]::new));
+        }
+        here.advanceMillis(2_000).flushCache(0, new CachePrefixes(List.of("page")));
+    }
+
+    @Test
+    void aClosedPartitionKeepsItsExpiredAndFlushedItems() {
+        hideManyItems();
+        here.close(32);
+        long items = here.store.itemCount();
+        here.close(32);
+        assertThat(here.store.itemCount()).isEqualTo(items).isGreaterThan(2_000);
+        assertThat(isFinal()).isTrue();
+    }
+
+    @Test
+    void afterAnOldClosureAPartitionIsFinalWhenItHasRemovedItsHiddenItems() {
+        hideManyItems();
+        here.closeWithoutKeepingItems(32);
+        for (int entries = 0; entries < 100 && !isFinal(); entries++) {
+            here.close(32);
+        }
+        assertThat(isFinal()).isTrue();
+        assertThat(here.store.itemCount()).isZero();
+    }
+
     @Test
     void anEvictionThatWasChosenBeforeTheClosureHasNoEffect() {
         here.store.cached().use(new CachePrefixes(List.of("k")), hash -> {});
@@ -87,13 +119,13 @@ class ClosureTest {
     void theFirstClosureStays() {
         here.close(32);
         here.close(64);
-        assertThat(here.store.closure()).contains(new Closure(32, false));
+        assertThat(here.store.closure()).contains(new Closure(32, false, true));
     }
 
     @Test
     void aSnapshotKeepsTheClosure() {
         here.close(32);
-        assertThat(here.restored().store.closure()).contains(new Closure(32, false));
+        assertThat(here.restored().store.closure()).contains(new Closure(32, false, true));
     }
 
     @Test

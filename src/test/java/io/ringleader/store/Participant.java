@@ -204,7 +204,12 @@ public final class Participant {
     }
 
     String close(int partitions) {
-        return control(out -> new Closure(partitions, false).writeCommand(out, 1));
+        return control(out -> new Closure(partitions, false, true).writeCommand(out, 1));
+    }
+
+    /** Closes the partition as releases before 1.3.0 do. */
+    void closeWithoutKeepingItems(int partitions) {
+        control(out -> new Closure(partitions, false).writeCommand(out, 1));
     }
 
     String control(Consumer<ByteWriter> command) {
@@ -283,6 +288,15 @@ public final class Participant {
         }
         capture.release();
         return found;
+    }
+
+    /** Returns another replica, which has loaded a snapshot of this replica. */
+    Participant copy() {
+        Participant other = new Participant().partitionMaxBytes(partitionMaxBytes);
+        other.store = Results.restore(store.partition(), Results.snapshot(store));
+        other.nowMillis = nowMillis;
+        other.sequence = sequence;
+        return other;
     }
 
     /** Continues with a store that was restored from a snapshot. */

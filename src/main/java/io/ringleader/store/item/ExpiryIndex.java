@@ -5,6 +5,7 @@ import static io.ringleader.invariant.Invariant.require;
 import io.ringleader.mark.Marks;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.function.Predicate;
 
 /**
  * Finds the items that expire next. The items are ordered by expiry, and items with the same expiry by key. The index
@@ -67,6 +68,28 @@ final class ExpiryIndex {
     /** The item that expires first; null if there is none. */
     Item first() {
         return blockCount == 0 ? null : item(blocks[0][1]);
+    }
+
+    /**
+     * Returns the first wanted item that does not come before {@code from}. If there is none, returns the last item of the index,
+     * or null if the index is empty.
+     *
+     * @param from null to begin with the first item. It need not be in the index
+     */
+    Item find(Item from, Predicate<Item> isWanted) {
+        if (isEmpty()) {
+            return null;
+        }
+        int b = from == null ? 0 : blockOf(from);
+        for (int at = from == null ? 0 : positionOf(b, from); b < blockCount; b++, at = 0) {
+            for (; at < counts[b]; at++) {
+                Item item = item(blocks[b][2 * at + 1]);
+                if (isWanted.test(item)) {
+                    return item;
+                }
+            }
+        }
+        return item(blocks[blockCount - 1][2 * counts[blockCount - 1] - 1]);
     }
 
     /** Estimates how many items expire at this time or earlier. The result is exact if they are all in one block. */

@@ -125,6 +125,11 @@ public final class Item {
         return (page[at] & 0xff) == length && Arrays.equals(page, from, from + length, key, offset, offset + length);
     }
 
+    /** Returns a copy of the header and the key, which stays valid. */
+    Item copyWithoutValue() {
+        return new Item(Arrays.copyOfRange(page, at, valueOffset()), 0, null);
+    }
+
     /** Address in {@link ItemPages}. */
     public long address() {
         return address;
