@@ -111,9 +111,9 @@ class ArchitectureTest {
         List<String> belowNode = and(belowGateway, "gateway");
         arrows.put("proxy", belowNode);
         List<String> withRouter = and(belowGateway, "gateway.routing");
-        arrows.put("node.cluster", withRouter);
-        arrows.put("node.apply", withRouter);
         arrows.put("node.persist", belowGateway);
+        arrows.put("node.cluster", and(withRouter, "node.persist"));
+        arrows.put("node.apply", withRouter);
         List<String> belowReplica = and(withRouter, "node.apply", "node.persist");
         arrows.put("node.replica", belowReplica);
         arrows.put("node.transaction", and(withRouter, "gateway.transaction"));

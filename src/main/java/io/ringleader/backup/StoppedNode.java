@@ -3,7 +3,9 @@ package io.ringleader.backup;
 import io.ringleader.loop.Clock;
 import io.ringleader.net.peer.LogEnd;
 import io.ringleader.node.persist.NodesFile;
+import io.ringleader.node.persist.Parents;
 import io.ringleader.node.persist.SnapshotKeeper;
+import io.ringleader.node.persist.StoppedLog;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
@@ -14,18 +16,17 @@ import io.ringleader.storage.NextFiles;
 import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.trash.Trash;
-import io.ringleader.storage.wal.EntryReader;
 import io.ringleader.storage.wal.LogPositions;
 import io.ringleader.store.CaptureItems;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.SnapshotCapture;
+import io.ringleader.store.Stub;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.item.Item;
 import io.ringleader.store.item.ItemRecord;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +55,6 @@ public class StoppedNode implements Closeable {
         void accept(byte[] records) throws IOException;
     }
 
-    private final Path path;
     private final String cluster;
     private final Closeable lock;
     /** How many partitions share one sequence of cas ids, so that no two of them give the same id. */
@@ -69,8 +69,8 @@ public class StoppedNode implements Closeable {
 
     private final SnapshotKeeper snapshots;
     private final List<TrashedReplica> trash;
-    /** See {@link EntryReader#read}. */
-    private final ByteBuffer buffer = ByteBuffer.allocate(EntryReader.BUFFER_BYTES);
+    private final StoppedLog log;
+    private final Parents parents;
 
     /**
      * @param path the place of the disk, for messages
@@ -96,7 +96,6 @@ public class StoppedNode implements Closeable {
             NodeLoader.Seen seen,
             ToIntFunction<NodeLoader.Seen> partitionsWithCas)
             throws IOException {
-        this.path = path;
         this.cluster = cluster;
         this.lock = lock;
         this.seen = seen;
@@ -106,6 +105,8 @@ public class StoppedNode implements Closeable {
         logEnds = NodesFile.read(disk).logEnds();
         snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, this.partitionsWithCas);
         trash = TrashedReplica.allIn(disk, Trash.DIRECTORY);
+        log = new StoppedLog(seen, path.toString());
+        parents = new Parents(disk, List.of());
     }
 
     private static NodeLoader.Seen inspect(Path path, Disk disk, boolean upToDamage) throws IOException {
@@ -113,7 +114,7 @@ public class StoppedNode implements Closeable {
             throw new IOException(
                     path + " is in the middle of a repartition. Start its node once, which finishes the switch");
         }
-        return NodeLoader.inspect(disk, upToDamage);
+        return Parents.inspect(disk, upToDamage);
     }
 
     /**
@@ -145,7 +146,10 @@ public class StoppedNode implements Closeable {
      * snapshots.
      */
     public List<String> damage() {
-        return seen.damaged().values().stream().map(Throwable::getMessage).toList();
+        return seen.damaged().values().stream()
+                .map(Throwable::getMessage)
+                .distinct()
+                .toList();
     }
 
     /**
@@ -277,7 +281,7 @@ public class StoppedNode implements Closeable {
     public long lastMillis(int partition) throws IOException {
         List<Entry> entries = seen.groups().get(partition).entries();
         for (int i = entries.size() - 1; i >= 0; i--) {
-            Entry entry = read(partition, entries.subList(i, i + 1)).get(0);
+            Entry entry = log.read(partition, entries.subList(i, i + 1)).get(0);
             boolean isBatch = entry.type() == EntryType.COMMANDS && entry.length() > 0;
             if (isBatch && CommandBatch.timeMillis(entry.bytes(), entry.offset()) > 0) {
                 return CommandBatch.timeMillis(entry.bytes(), entry.offset());
@@ -316,37 +320,19 @@ public class StoppedNode implements Closeable {
         return replay(partition, index, index).store;
     }
 
-    /** Reads the log in pieces, because the whole log may need more memory than there is. */
     private StateReplay replay(int partition, long lastIndex, long flushIndex) throws IOException {
-        PersistentState group = seen.groups().get(partition);
-        StateReplay replay = new StateReplay(
-                group.snapshot().equals(SnapshotPoint.NONE)
-                        ? new PartitionStore(partition, partitionsWithCas)
-                        : snapshots.load(partition, group.snapshot()),
-                flushIndex);
-        List<Entry> entries = group.entries().stream()
-                .takeWhile(entry -> entry.index() <= lastIndex)
-                .toList();
-        int from = 0;
-        long bytes = 0;
-        for (int i = 0; i < entries.size(); i++) {
-            bytes += entries.get(i).sizeBytes();
-            if (bytes >= PIECE_BYTES || i == entries.size() - 1) {
-                read(partition, entries.subList(from, i + 1)).forEach(replay::apply);
-                from = i + 1;
-                bytes = 0;
-            }
-        }
+        StateReplay replay = new StateReplay(snapshotOf(partition), flushIndex);
+        log.replay(partition, lastIndex, replay::apply);
         return replay;
     }
 
-    /** Reads the payloads of these entries from the log. */
-    private List<Entry> read(int partition, List<Entry> entries) throws IOException {
-        Entry last = entries.get(entries.size() - 1);
-        Optional<EntryReader> reader =
-                seen.log().locate(partition, entries.get(0).index(), last);
-        Optional<List<Entry>> read = reader.isPresent() ? reader.get().read(entries, buffer) : Optional.empty();
-        return read.orElseThrow(() -> new IOException("the log in " + path + " has changed meanwhile"));
+    private PartitionStore snapshotOf(int partition) throws IOException {
+        SnapshotPoint point = seen.groups().get(partition).snapshot();
+        if (point.equals(SnapshotPoint.NONE)) {
+            return new PartitionStore(partition, partitionsWithCas);
+        }
+        Optional<Stub> stub = SnapshotKeeper.stubAt(seen.snapshots(), partition, point);
+        return stub.isPresent() ? parents.child(stub.get()) : snapshots.load(partition, point);
     }
 
     /**

@@ -1,16 +1,19 @@
 package io.ringleader.backup;
 
+import io.ringleader.node.persist.Parents;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.snapshot.SnapshotReader;
 import io.ringleader.storage.trash.TrashFile;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.StoreSnapshot;
+import io.ringleader.store.Stub;
 import io.ringleader.store.command.MalformedBytesException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reads a replica in the trash of a node. The files never change, so the node may be running.
@@ -71,8 +74,12 @@ public record TrashedReplica(Disk disk, String prefix, TrashFile file) {
         if (head.snapshot().equals(SnapshotPoint.NONE)) {
             return new PartitionStore(file.partition(), partitions);
         }
-        try (SnapshotReader reader = file.openSnapshot(disk, prefix, head)) {
-            return StoreSnapshot.restore(file.partition(), partitions, reader::read);
+        try (SnapshotReader beginning = file.openSnapshot(disk, prefix, head);
+                SnapshotReader reader = file.openSnapshot(disk, prefix, head)) {
+            Optional<Stub> stub = Stub.read(beginning::read);
+            return stub.isPresent()
+                    ? new Parents(disk, List.of()).child(stub.get())
+                    : StoreSnapshot.restore(file.partition(), partitions, reader::read);
         } catch (MalformedBytesException e) {
             throw new IOException("The snapshot of " + this + " cannot be used: " + e.getMessage(), e);
         }

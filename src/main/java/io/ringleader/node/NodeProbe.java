@@ -35,6 +35,11 @@ public final class NodeProbe {
         return parts.store();
     }
 
+    /** Returns how many replicas have only a stub. */
+    public int stubCount() {
+        return parts.env().disk().stubCount();
+    }
+
     /** Returns all budgets of this node. */
     public Ledger ledger() {
         return ledger;

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 
 /**
  * The directory {@code next}, in which a node prepares its replicas for the cluster after a repartition. It has a snapshot for each
- * replica, and a {@link Manifest}. The name of the manifest says how far the node has come:
+ * replica, usually a {@code Stub}, and a {@link Manifest}. The name of the manifest says how far the node has come:
  *
  * <pre>
  * next/ready     all snapshots are durable. The node still starts as a member of the closed cluster
@@ -48,7 +48,7 @@ public final class NextFiles {
 
     /**
      * @param cluster becomes the file {@code cluster}
-     * @param checksums by partition: a checksum of the items in its snapshot
+     * @param checksums by partition: a checksum of its snapshot
      */
     public record Manifest(ClusterFile cluster, long ringVersion, SortedMap<Integer, Long> checksums) {}
 
@@ -143,6 +143,11 @@ public final class NextFiles {
         return disk.exists(CHOSEN) || disk.exists(INSTALL);
     }
 
+    /** Returns the name of the directory with the files from before the repartition that has made this ring. */
+    public static String oldDirectory(long ringVersion) {
+        return OLD + ringVersion;
+    }
+
     /** Returns the names of the directories with the files from before repartitions. */
     public List<String> oldDirectories() throws IOException {
         return disk.list("").stream().filter(name -> name.matches(OLD + "\\d+")).toList();
@@ -193,7 +198,7 @@ public final class NextFiles {
         if (isSwitching()) {
             Manifest manifest = readChosen();
             if (!disk.exists(INSTALL)) {
-                moveOldFiles(OLD + manifest.ringVersion);
+                moveOldFiles(oldDirectory(manifest.ringVersion));
                 advance(CHOSEN, INSTALL);
             }
             manifest.cluster.write(disk);
@@ -213,7 +218,7 @@ public final class NextFiles {
         }
     }
 
-    /** Makes a data directory of the old files, which {@code backup --data} can read. */
+    /** Makes a data directory of the old files, in which stubs find their parents, and which {@code backup --data} can read. */
     private void moveOldFiles(String old) throws IOException {
         Directories.createDurably(disk, old);
         for (String name : List.of(DataDirectory.IDENTITY_FILE, ClusterFile.FILE)) {

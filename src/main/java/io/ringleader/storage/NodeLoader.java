@@ -91,7 +91,13 @@ public final class NodeLoader {
             SnapshotFiles snapshots,
             Map<Integer, PersistentState> groups,
             Map<Integer, CorruptSnapshotException> damaged,
-            Optional<DamagedFileException> lostEnd) {}
+            Optional<DamagedFileException> lostEnd) {
+        /** Called when a caller finds that the snapshot of the replica cannot be used. */
+        public void onDamaged(int group, CorruptSnapshotException damage) {
+            groups.remove(group);
+            damaged.put(group, damage);
+        }
+    }
 
     /** The options for a log that gets only a few records. */
     private static final WriteAheadLog.Options SMALL = new WriteAheadLog.Options(1 << 20, 1 << 20);

@@ -5,6 +5,7 @@ import static io.ringleader.invariant.Invariant.require;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.DiskFile;
 import io.ringleader.storage.disk.FileGoneException;
+import io.ringleader.storage.disk.ReadOnlyDisk;
 import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
 import io.ringleader.storage.trash.Trash;
 import io.ringleader.storage.wal.WriteAheadLog;
@@ -15,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,11 +50,29 @@ public final class WatchedDisk implements Disk {
     /** The device and inode of the data directory, and of the log's directory, which may have its own disk. */
     private final Map<String, Object> directoryKeys = new ConcurrentSkipListMap<>();
 
+    /** The groups whose newest snapshot is a stub. */
+    private final Set<Integer> stubs = new ConcurrentSkipListSet<>();
+    /** The files with the parents of the {@link #stubs}. */
+    private NeededFiles ofParents;
+
     private volatile boolean isWatching;
 
     public WatchedDisk(Disk disk) throws IOException {
         this.disk = disk;
         needed = new NeededFiles(disk);
+    }
+
+    /** Called before {@link #watch}. Until this group has another snapshot, the node also needs its files from before this ring. */
+    public void watchStub(int group, long ringVersion) throws IOException {
+        if (stubs.isEmpty()) {
+            ofParents = new NeededFiles(new ReadOnlyDisk(disk, NextFiles.oldDirectory(ringVersion)));
+        }
+        stubs.add(group);
+    }
+
+    @Override
+    public int stubCount() {
+        return stubs.size();
     }
 
     /** Called after the node has loaded its data. The loader must get the original failures of the disk. */
@@ -68,6 +89,9 @@ public final class WatchedDisk implements Disk {
         List<SnapshotId> snapshots = new ArrayList<>();
         for (String path : needed.findGone()) {
             NeededFiles.snapshotAt(path).ifPresentOrElse(snapshots::add, () -> lose(path));
+        }
+        if (!stubs.isEmpty() && !ofParents.findGone().isEmpty()) {
+            stubs.forEach(group -> snapshots.add(new SnapshotId(group, NextFiles.FIRST)));
         }
         return isLost() ? List.of() : snapshots;
     }
@@ -220,6 +244,7 @@ public final class WatchedDisk implements Disk {
                 throw failure;
             }
             needed.addNew(to);
+            NeededFiles.snapshotAt(to).ifPresent(id -> stubs.remove(id.group()));
         });
     }
 
@@ -244,6 +269,7 @@ public final class WatchedDisk implements Disk {
     @Override
     public void delete(String path) throws IOException {
         needed.remove(path);
+        NeededFiles.snapshotAt(path).ifPresent(id -> stubs.remove(id.group())); // the replica has ended
         unlessGone(path, () -> disk.delete(path));
     }
 

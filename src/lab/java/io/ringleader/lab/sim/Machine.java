@@ -14,6 +14,7 @@ import io.ringleader.storage.ClockFile;
 import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.DamagedFiles;
 import io.ringleader.storage.DataDirectory;
+import io.ringleader.store.PartitionStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -83,6 +84,8 @@ final class Machine {
     VirtualProcess leaving;
 
     Node node;
+    /** Empty except while the process starts its node again, see {@link SimRestart}. */
+    List<PartitionStore> parents = List.of();
     /**
      * The {@link Raft} of each partition in the last process that came up. While the node is down, these objects show
      * which replicas are on its disk.

@@ -54,6 +54,13 @@ record RepartitionAdvice(List<NodeReport> nodes) {
     }
 
     Optional<String> onOldFiles() {
+        List<Integer> writing = ids(nodes.stream()
+                .filter(node -> RepartitionState.missingSnapshots(node) > 0)
+                .toList());
+        if (!writing.isEmpty()) {
+            return Optional.of("Nodes " + writing + " are writing the snapshots of their new partitions. Until then,"
+                    + " they NEED before-ring-... in their data directories");
+        }
         List<Integer> ids = nodes.stream()
                 .filter(node -> node.general("old_ring_directories", 0) > 0)
                 .map(NodeReport::id)

@@ -85,7 +85,7 @@ final class PartitionDump implements Dump {
                 asking = taker;
                 passFirst();
                 if (!isRequested) {
-                    storeLoop.execute(this::capture);
+                    storeLoop.execute(() -> store.inheritance.whenWhole(partition, this::capture));
                 }
             } else if (lacksMemory) {
                 pass(taker, NOTHING, NO_MEMORY);
@@ -103,7 +103,7 @@ final class PartitionDump implements Dump {
     private void awaitMoment(Taker taker) {
         if (store.shows(partition)) {
             store.awaitedHolds.add(waiter);
-            pass(taker, line("WAITING"), null);
+            store.inheritance.whenWhole(partition, () -> pass(taker, line("WAITING"), null));
         } else {
             pass(taker, NOTHING, noReplica());
         }

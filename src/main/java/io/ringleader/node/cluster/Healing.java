@@ -4,10 +4,10 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
+import io.ringleader.node.persist.Parents;
 import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.DamagedFiles;
 import io.ringleader.storage.NextFiles;
-import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.DamagedFileException;
 import io.ringleader.storage.disk.DataDirectoryException;
 import io.ringleader.storage.disk.Disk;
@@ -102,7 +102,8 @@ public final class Healing {
             return "All data was";
         }
         // The start has stopped at the first damaged snapshot. Look for more of them.
-        Map<Integer, CorruptSnapshotException> all = NodeLoader.inspect(disk).damaged();
+        Map<Integer, CorruptSnapshotException> all =
+                Parents.inspect(disk, false).damaged();
         String reason = Stream.concat(Stream.of(damage), all.values().stream())
                 .map(Throwable::getMessage)
                 .distinct()

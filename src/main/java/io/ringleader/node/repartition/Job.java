@@ -4,11 +4,14 @@ import io.ringleader.config.RepartitionOrder;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Reason;
 import io.ringleader.node.apply.StoreHost;
+import io.ringleader.ring.Partitioning;
 import io.ringleader.storage.disk.DiskFullException;
+import io.ringleader.store.PartitionStore;
 import io.ringleader.store.SnapshotCapture;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** One step that runs in the background, while the command asks again and again for its answer. */
 final class Job {
@@ -85,6 +88,11 @@ final class Job {
                 throw new UncheckedIOException(e);
             }
         });
+    }
+
+    /** Passes the stores of these partitions to the task, on the store loop, when they know the shares of their children. */
+    void whenCounted(List<Integer> partitions, Partitioning next, Consumer<List<PartitionStore>> task) {
+        stores.inheritance.whenCounted(partitions, next, task);
     }
 
     /**

@@ -3,7 +3,7 @@
  * next cluster.
  *
  * <p>Read {@code RepartitionSteps} first. {@code Survey} finds out whether the next replicas fit, and {@code NextCluster} writes
- * them. {@code RepartitionOrders} checks the orders on the client loop, and runs each step as a {@code Job}, which reads
- * and writes replicas on the snapshot loop.
+ * them. {@code RepartitionOrders} checks the orders on the client loop, and runs each step as a {@code Job}, which uses the
+ * snapshot loop for its files. {@code Split} explains how the items reach the next replicas.
  */
 package io.ringleader.node.repartition;

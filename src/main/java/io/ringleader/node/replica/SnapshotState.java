@@ -22,6 +22,11 @@ final class SnapshotState {
      */
     private boolean isDamaged;
 
+    /** Whether the newest snapshot is a stub. Like a damaged file, it must be replaced soon. */
+    private boolean isStub;
+    /** Whether the store may still have items in its parent, so that it cannot be captured. */
+    private boolean isInheriting;
+
     /** Size of the file of this node's newest snapshot; 0 if there is none. */
     private long fileBytes;
 
@@ -46,6 +51,21 @@ final class SnapshotState {
     /** Called at the start of the node, with the size of the snapshot on disk. */
     void onFound(long bytes) {
         fileBytes = bytes;
+    }
+
+    /** Called at the start of the node, if the snapshot on disk is a stub. */
+    void onStub() {
+        isStub = true;
+        isInheriting = true;
+    }
+
+    void onInherited() {
+        isInheriting = false;
+    }
+
+    /** Returns whether a snapshot is due, however short the log is. */
+    boolean isUrgent() {
+        return isWanted || isDamaged || isStub;
     }
 
     void onSize(long bytes) {
@@ -102,10 +122,13 @@ final class SnapshotState {
      * snapshots just when its disk and its processor are needed to catch up.
      */
     double logLength(long snapshotLogBytes, int snapshotBytesPerLogByte, long nowNanos) {
-        if (!isDamaged && raft.lastApplied() <= raft.snapshot().index()) {
+        if (isInheriting
+                || (!isDamaged
+                        && !isStub
+                        && raft.lastApplied() <= raft.snapshot().index())) {
             return 0;
         }
-        if (isWanted || isDamaged) {
+        if (isUrgent()) {
             // Urgent. The size of the last snapshot does not count here, otherwise the largest snapshots would come
             // last.
             return Limits.LOG_GROWTH_MAX + (double) raft.logBytesAfterSnapshot() / snapshotLogBytes;
@@ -152,6 +175,7 @@ final class SnapshotState {
         }
         fileBytes = bytes;
         isDamaged = false;
+        isStub = false;
         itemBytesAtSnapshot = itemBytes;
         boolean hasFollowers = raft.configuration().servers().size() > 1;
         raft.snapshotTaken(point.index(), hasFollowers ? bytes : 0);

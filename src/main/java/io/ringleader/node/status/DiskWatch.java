@@ -127,5 +127,8 @@ public final class DiskWatch {
         if (!found.oldDirectories().isEmpty()) {
             stat.accept("old_ring_directories", (long) found.oldDirectories().size());
         }
+        if (disk.stubCount() > 0) {
+            stat.accept("replicas_without_snapshot", (long) disk.stubCount());
+        }
     }
 }

@@ -42,6 +42,11 @@ public interface Disk {
         return false;
     }
 
+    /** Returns how many replicas still need the files from before a repartition, see {@code WatchedDisk}. */
+    default int stubCount() {
+        return 0;
+    }
+
     void createDirectories(String directory) throws IOException;
 
     /** Creates a new, empty file. Fails if it exists. */

@@ -11,24 +11,35 @@ import java.util.Optional;
  */
 public class ReadOnlyDisk implements Disk {
     private final Disk disk;
+    private final String top;
 
     public ReadOnlyDisk(Disk disk) {
+        this(disk, "");
+    }
+
+    /** Shows only this directory of the disk. */
+    public ReadOnlyDisk(Disk disk, String top) {
         this.disk = disk;
+        this.top = top;
+    }
+
+    private String at(String path) {
+        return top.isEmpty() || path.isEmpty() ? top + path : top + "/" + path;
     }
 
     @Override
     public List<String> list(String directory) throws IOException {
-        return disk.list(directory);
+        return disk.list(at(directory));
     }
 
     @Override
     public boolean exists(String path) throws IOException {
-        return disk.exists(path);
+        return disk.exists(at(path));
     }
 
     @Override
     public void createDirectories(String directory) throws IOException {
-        if (!disk.exists(directory)) {
+        if (!disk.exists(at(directory))) {
             throw refused("create", directory);
         }
     }
@@ -40,7 +51,7 @@ public class ReadOnlyDisk implements Disk {
 
     @Override
     public DiskFile open(String path) throws IOException {
-        return new ReadOnlyFile(disk.openToRead(path));
+        return new ReadOnlyFile(disk.openToRead(at(path)));
     }
 
     /** A file to which nothing is written. */
@@ -99,7 +110,7 @@ public class ReadOnlyDisk implements Disk {
 
     @Override
     public Optional<Stamp> stamp(String path) throws IOException {
-        return disk.stamp(path);
+        return disk.stamp(at(path));
     }
 
     @Override
@@ -109,11 +120,11 @@ public class ReadOnlyDisk implements Disk {
 
     @Override
     public String describe(String path) {
-        return disk.describe(path);
+        return disk.describe(at(path));
     }
 
     private IOException refused(String what, String path) {
         return new IOException(
-                "This would " + what + " " + disk.describe(path) + ", but this command changes no files.");
+                "This would " + what + " " + disk.describe(at(path)) + ", but this command changes no files.");
     }
 }

@@ -36,7 +36,7 @@ public final class StockedCluster extends OneThreadCluster {
 
     static final Closure EIGHT = new Closure(8, false);
 
-    private static final int ITEMS = 24;
+    static final int ITEMS = 24;
     private static final String GET_ALL =
             IntStream.range(0, ITEMS).mapToObj(i -> " key" + i).collect(Collectors.joining("", "gets", ""));
 
@@ -87,6 +87,19 @@ public final class StockedCluster extends OneThreadCluster {
 
     public Repartition.Outcome repartition(Integer... without) throws InterruptedException {
         return repartition(EIGHT, without);
+    }
+
+    /** Runs the command to its end, which {@link #repartition} does not await. */
+    void repeatCommand() throws InterruptedException {
+        Repartition command = command(EIGHT, config().peerSecret());
+        command.plan();
+        command.carryOut();
+        command.awaitSnapshots();
+    }
+
+    /** Returns how many replicas of the node have only a stub. */
+    int stubs(int node) {
+        return probe(node).stubCount();
     }
 
     /** Runs the command, and kills it before this step. */
