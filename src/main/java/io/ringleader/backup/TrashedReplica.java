@@ -3,6 +3,7 @@ package io.ringleader.backup;
 import io.ringleader.node.persist.Parents;
 import io.ringleader.raft.SnapshotPoint;
 import io.ringleader.storage.disk.Disk;
+import io.ringleader.storage.disk.FileDisk;
 import io.ringleader.storage.snapshot.SnapshotReader;
 import io.ringleader.storage.trash.TrashFile;
 import io.ringleader.store.PartitionStore;
@@ -10,6 +11,7 @@ import io.ringleader.store.StoreSnapshot;
 import io.ringleader.store.Stub;
 import io.ringleader.store.command.MalformedBytesException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,14 +21,24 @@ import java.util.Optional;
  * Reads a replica in the trash of a node. The files never change, so the node may be running.
  *
  * @param prefix the path of the trash on the disk, with a slash at its end; empty for the top of the disk
+ * @param data the data directory, in which a {@link Stub} finds its parent
  */
-public record TrashedReplica(Disk disk, String prefix, TrashFile file) {
+public record TrashedReplica(Disk disk, String prefix, TrashFile file, Disk data) {
     /** Returns the replicas in this directory, the newest first. */
     public static List<TrashedReplica> allIn(Disk disk, String directory) throws IOException {
+        return allIn(disk, directory, disk);
+    }
+
+    /** Like {@link #allIn(Disk, String)}, for a trash that an operator has named. */
+    public static List<TrashedReplica> allIn(Path trash) throws IOException {
+        return allIn(new FileDisk(trash), "", new FileDisk(trash.resolve("..")));
+    }
+
+    private static List<TrashedReplica> allIn(Disk disk, String directory, Disk data) throws IOException {
         String prefix = directory.isEmpty() ? "" : directory + "/";
         List<TrashedReplica> all = new ArrayList<>();
         for (String name : disk.list(directory)) {
-            TrashFile.named(name).ifPresent(file -> all.add(new TrashedReplica(disk, prefix, file)));
+            TrashFile.named(name).ifPresent(file -> all.add(new TrashedReplica(disk, prefix, file, data)));
         }
         Collections.reverse(all);
         return all;
@@ -78,7 +90,7 @@ public record TrashedReplica(Disk disk, String prefix, TrashFile file) {
                 SnapshotReader reader = file.openSnapshot(disk, prefix, head)) {
             Optional<Stub> stub = Stub.read(beginning::read);
             return stub.isPresent()
-                    ? new Parents(disk, List.of()).child(stub.get())
+                    ? new Parents(data, List.of()).child(stub.get())
                     : StoreSnapshot.restore(file.partition(), partitions, reader::read);
         } catch (MalformedBytesException e) {
             throw new IOException("The snapshot of " + this + " cannot be used: " + e.getMessage(), e);

@@ -50,8 +50,10 @@ public final class WatchedDisk implements Disk {
     /** The device and inode of the data directory, and of the log's directory, which may have its own disk. */
     private final Map<String, Object> directoryKeys = new ConcurrentSkipListMap<>();
 
-    /** The groups whose newest snapshot is a stub. */
+    /** The groups whose newest durable snapshot is a stub. */
     private final Set<Integer> stubs = new ConcurrentSkipListSet<>();
+    /** By directory: the group whose new snapshot has a name that is not durable yet. */
+    private final Map<String, Integer> renamed = new ConcurrentSkipListMap<>();
     /** The files with the parents of the {@link #stubs}. */
     private NeededFiles ofParents;
 
@@ -94,6 +96,11 @@ public final class WatchedDisk implements Disk {
             stubs.forEach(group -> snapshots.add(new SnapshotId(group, NextFiles.FIRST)));
         }
         return isLost() ? List.of() : snapshots;
+    }
+
+    @Override
+    public boolean lacksFiles() {
+        return !check().isEmpty() || isLost();
     }
 
     private void checkSegment(String path) {
@@ -244,7 +251,7 @@ public final class WatchedDisk implements Disk {
                 throw failure;
             }
             needed.addNew(to);
-            NeededFiles.snapshotAt(to).ifPresent(id -> stubs.remove(id.group()));
+            NeededFiles.snapshotAt(to).ifPresent(id -> renamed.put(NeededFiles.directoryOf(to), id.group()));
         });
     }
 
@@ -291,7 +298,11 @@ public final class WatchedDisk implements Disk {
 
     @Override
     public void syncDirectory(String directory) throws IOException {
-        unlessGone(directory, () -> disk.syncDirectory(directory));
+        unlessGone(directory, () -> {
+            Optional<Integer> group = Optional.ofNullable(renamed.remove(directory));
+            disk.syncDirectory(directory);
+            group.ifPresent(stubs::remove);
+        });
     }
 
     @Override

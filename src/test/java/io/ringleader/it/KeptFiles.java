@@ -16,6 +16,12 @@ public final class KeptFiles {
     /** What commit 6e06ac9 has written. */
     public static final Path FIRST = RELEASES.resolve("6e06ac9");
 
+    /**
+     * Has two data directories of a single node that went from two to four partitions, with 100 items. The node of {@code data}
+     * was killed while it had only stubs. The node of {@code flushed} has put its stubs into the trash after a {@code flush_all}.
+     */
+    static final Path STUBS = RELEASES.resolve("1.3.0/stubs.zip");
+
     private KeptFiles() {}
 
     /**

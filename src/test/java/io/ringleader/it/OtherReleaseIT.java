@@ -2,10 +2,12 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.common.Await;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -133,6 +135,38 @@ class OtherReleaseIT {
                     .isEqualTo("STORED");
             assertThat(client.get("cart:{17}")).contains("full");
         }
+    }
+
+    @Test
+    @Timeout(120)
+    void keptStubsFindTheirParentsInBackupsAndAtAStart() throws IOException {
+        Path kept = processes.directory();
+        KeptFiles.unpack(KeptFiles.STUBS, kept);
+        assertThat(processes
+                        .ringleader("backup", "--data", kept + "/data", "--out", kept + "/a.backup")
+                        .with(0))
+                .contains("has 100 items");
+        assertThat(processes
+                        .ringleader(
+                                "backup",
+                                "--data",
+                                kept + "/flushed/trash",
+                                "--before-flush",
+                                "--out",
+                                kept + "/b.backup")
+                        .output())
+                .contains("has 100 items");
+        ProcessCluster cluster =
+                ProcessCluster.alone(processes, Map.of("cluster.name", "\"kept\"", "cluster.partitions", 2));
+        Files.move(kept.resolve("data"), cluster.node(1).data);
+        cluster.node(1).start();
+        Await.untilPasses("the node serves", Duration.ofSeconds(60), () -> {
+            try (SocketClient client = cluster.node(1).connect()) {
+                for (int i = 0; i < 100; i++) {
+                    assertThat(client.get("key" + i)).contains("value" + i);
+                }
+            }
+        });
     }
 
     private static void requireAllItems(ProcessCluster cluster) throws IOException {

@@ -57,6 +57,17 @@ class WatchedDiskTest {
     }
 
     @Test
+    void aStubCountsUntilTheNameOfTheNextSnapshotIsDurable() throws IOException {
+        String next = SnapshotFiles.pathOf(NodeLoader.SNAPSHOT_DIRECTORY, new SnapshotId(0, new SnapshotPoint(7, 2)));
+        write(List.of(next + ".tmp"));
+        disk.watchStub(0, 2);
+        disk.rename(next + ".tmp", next);
+        assertThat(disk.stubCount()).isOne();
+        disk.syncDirectory(NeededFiles.directoryOf(next));
+        assertThat(disk.stubCount()).isZero();
+    }
+
+    @Test
     void aDeletedSnapshotFromBeforeTheStartMustBeWrittenAgain() throws IOException {
         SnapshotId id = new SnapshotId(0, new SnapshotPoint(7, 1));
         String snapshot = SnapshotFiles.pathOf(NodeLoader.SNAPSHOT_DIRECTORY, id);

@@ -6,6 +6,9 @@ import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
 import io.ringleader.storage.DamagedFiles;
+import io.ringleader.storage.NextFiles;
+import io.ringleader.storage.NodeLoader;
+import io.ringleader.storage.snapshot.SnapshotFiles;
 import io.ringleader.storage.trash.Trash;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -140,16 +143,22 @@ public final class FaultAtlas {
 
     /**
      * Returns whether the disk of the node has no damage. Damage to the log costs the node all its replicas. Damage to
-     * a snapshot costs only one replica, but to be safe, the atlas treats it in the same way. A node never reads its trash,
-     * or its files from before a repartition.
+     * a snapshot costs only one replica, but to be safe, the atlas treats it in the same way. A node never reads its trash.
+     * It reads its files from before a repartition only while it has a stub.
      */
     private boolean isReadable(int node) {
         MemoryDisk disk = cluster.disk(node);
         return !disk.isAboutToLie()
                 && disk.damages().stream()
                         .allMatch(damage -> DamagedFiles.isSetAside(damage.path())
-                                || damage.path().startsWith("before-ring-")
+                                || (damage.path().startsWith("before-ring-") && !mayHaveStub(disk))
                                 || damage.path().startsWith(Trash.DIRECTORY + "/"));
+    }
+
+    private static boolean mayHaveStub(MemoryDisk disk) {
+        return disk.paths().stream()
+                .flatMap(path -> SnapshotFiles.idAt(NodeLoader.SNAPSHOT_DIRECTORY, path).stream())
+                .anyMatch(snapshot -> snapshot.point().equals(NextFiles.FIRST));
     }
 
     /** Returns whether the disk of the node still has everything that the node has promised to keep. */

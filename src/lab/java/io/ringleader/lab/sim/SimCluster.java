@@ -122,15 +122,19 @@ public class SimCluster implements Target {
         machine.clock.wake();
         machine.configInForce = file;
         Map<Integer, Raft> before = machine.isSwitching() ? Map.of() : new TreeMap<>(machine.rafts);
+        boolean readsFiles = machine.parents.isEmpty(); // otherwise only the next start can find damage
         try {
+            machine.mayFail |= !readsFiles && machine.isExcused();
             machine.hitsAtStart = machine.disk.faults().hits();
             machine.mayFail |= !machine.disk.deleted.isEmpty();
             ClusterConfig config = configAtStart(machine);
             machine.node = Healing.start(config, machine.disk, machine.clock, () -> recovered(machine, config));
             machine.node.start();
             lookForLostReplicas(machine);
-            machine.mayFail = false;
-            machine.disk.deleted.clear();
+            if (readsFiles) {
+                machine.mayFail = false;
+                machine.disk.deleted.clear();
+            }
             machine.refusals = 0;
             return true;
         } catch (DiskFullException e) {

@@ -7,7 +7,6 @@ import io.ringleader.backup.old.FirstFormats;
 import io.ringleader.backup.old.FirstFormatsNode;
 import io.ringleader.cli.common.ProgressBar;
 import io.ringleader.storage.DataDirectory;
-import io.ringleader.storage.disk.FileDisk;
 import io.ringleader.storage.trash.Trash;
 import io.ringleader.storage.trash.TrashFile;
 import io.ringleader.store.LastVotes;
@@ -206,7 +205,7 @@ public final class StoppedCluster {
     private List<List<TrashedReplica>> trashes(PrintWriter terminal) throws IOException {
         List<List<TrashedReplica>> trashes = new ArrayList<>();
         for (Path directory : directories) {
-            List<TrashedReplica> replicas = TrashedReplica.allIn(new FileDisk(directory), "");
+            List<TrashedReplica> replicas = TrashedReplica.allIn(directory);
             if (!replicas.isEmpty()) {
                 trashes.add(replicas);
             } else if (directory.endsWith(Trash.DIRECTORY)) {

@@ -50,7 +50,9 @@ public final class Inheritance {
                     .filter(Objects::nonNull)
                     .toList();
             int mostItems = Marks.size("items that a parent counts at once", 4, COUNTED_ITEMS);
-            if (parents.stream().allMatch(parent -> parent.splitFor(next).count(mostItems))) {
+            if (parents.stream()
+                    .allMatch(parent ->
+                            !parent.isInheriting() && parent.splitFor(next).count(mostItems))) {
                 task.accept(parents);
             } else {
                 loop.schedule(Clock.NANOS_PER_MILLI, () -> whenCounted(partitions, next, task));

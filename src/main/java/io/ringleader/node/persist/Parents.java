@@ -128,7 +128,7 @@ public final class Parents {
                     disk.describe(directory),
                     0,
                     "Partition " + stub.partition()
-                            + " has no snapshot of its own yet, so it needs the last state of the" + " old partition "
+                            + " has no snapshot of its own yet, so it needs the last state of the old partition "
                             + stub.parent() + " from this directory. " + e.getMessage());
         }
     }

@@ -124,11 +124,11 @@ public final class DiskWatch {
             stat.accept("disk_wanted_bytes", space.wantedBytes());
         }
         stat.accept("damage_set_aside_millis", found.setAsideMillis());
-        if (!found.oldDirectories().isEmpty()) {
+        int stubs = disk.stubCount();
+        if (stubs > 0) { // reports no old directories, because "status" of earlier releases suggests deleting them
+            stat.accept("replicas_without_snapshot", (long) stubs);
+        } else if (!found.oldDirectories().isEmpty()) {
             stat.accept("old_ring_directories", (long) found.oldDirectories().size());
-        }
-        if (disk.stubCount() > 0) {
-            stat.accept("replicas_without_snapshot", (long) disk.stubCount());
         }
     }
 }

@@ -42,6 +42,11 @@ public interface Disk {
         return false;
     }
 
+    /** Looks now whether a file is gone that the next start needs, see {@code WatchedDisk}. */
+    default boolean lacksFiles() {
+        return false;
+    }
+
     /** Returns how many replicas still need the files from before a repartition, see {@code WatchedDisk}. */
     default int stubCount() {
         return 0;

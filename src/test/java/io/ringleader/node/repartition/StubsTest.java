@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.backup.StoppedNode;
+import io.ringleader.cli.recover.Recovery;
 import io.ringleader.lab.sim.MachineSnapshot;
 import io.ringleader.lab.sim.MemoryDisk;
+import io.ringleader.lab.sim.Terminal;
+import io.ringleader.lab.sim.TextClient;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.command.Closure;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +68,21 @@ class StubsTest {
     }
 
     @Test
+    void aNodeWritesItsDeletedSnapshotsAgainBeforeItSwitches() throws InterruptedException {
+        StockedCluster cluster = withStubs(1);
+        cluster.repeatCommand();
+        MemoryDisk disk = cluster.disk(1);
+        cluster.before(
+                StockedCluster.SWITCH,
+                () -> disk.paths().stream()
+                        .filter(path -> path.startsWith("snapshots/"))
+                        .forEach(disk::remove));
+        cluster.repartition(new Closure(16, false));
+        cutPower(cluster);
+        cluster.requireHealth(16);
+    }
+
+    @Test
     void nodesThatRestartAfterTheCutLoadTheParentsFromTheirFiles() throws InterruptedException {
         StockedCluster cluster = new StockedCluster(3, 3);
         cluster.repartitionUntil(StockedCluster.SWITCH);
@@ -98,6 +117,46 @@ class StubsTest {
     }
 
     @Test
+    void aRecoveryKeepsTheItemsOfASurvivorThatHasOnlyStubs() throws InterruptedException {
+        StockedCluster cluster = withStubs(3);
+        cluster.nodes().forEach(cluster::crash);
+        cluster.start(1);
+        cluster.runMillis(2_000);
+        assertThat(cluster.stubs(1)).isEqualTo(8);
+        Recovery recovery = new Recovery(cluster.file(cluster.ring()), new Terminal(cluster, 60_000));
+        recovery.carryOut(recovery.plan());
+        cluster.requireService(cluster.client(1));
+        cluster.runUntil(() -> cluster.stubs(1) == 0, 10_000, "the survivor has its snapshots");
+        cluster.crash(1);
+        deleteOldFiles(cluster.disk(1));
+        cluster.start(1);
+        cluster.runMillis(2_000);
+        cluster.requireService(cluster.client(1));
+    }
+
+    @Test
+    void aFullCacheEvictsColdItemsThatAreStillInTheParents() throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(1, 1, options -> {
+            options.memoryBytes = 1 << 20;
+            options.cachePrefixes = List.of("page");
+        });
+        String value = "x".repeat(500);
+        TextClient first = cluster.client(1);
+        IntStream.range(0, 2_500).forEach(i -> first.ask(TextClient.set("page" + i, 0, value)));
+        assertThat(cluster.stats(1, "stats").get("evictions")).isNotEqualTo("0");
+        cluster.repartition();
+        TextClient client = cluster.client(1);
+        for (int i = 0; i < 300; i++) {
+            assertThat(client.ask(TextClient.set("page:new" + i, 0, value))).isEqualTo("STORED");
+        }
+        assertThat(cluster.probe(1).store().stores()).allMatch(PartitionStore::isInheriting);
+        assertThat(IntStream.range(0, 300)
+                        .filter(i -> client.ask("get page:new" + i).startsWith("VALUE")))
+                .hasSizeGreaterThan(290);
+        cluster.requireHealth(8);
+    }
+
+    @Test
     void theOldFilesAreNeedlessWhenTheCommandEnds() throws InterruptedException {
         StockedCluster cluster = withStubs(1);
         cluster.repeatCommand();
@@ -109,6 +168,8 @@ class StubsTest {
     @Test
     void theNextRepartitionWaitsForTheRealSnapshots() throws InterruptedException {
         StockedCluster cluster = withStubs(1);
+        cluster.syncDelay(1, 50);
+        cluster.before(CLOSE, () -> assertThat(cluster.stubs(1)).isZero());
         cluster.repartition(new Closure(16, false));
         cutPower(cluster);
         cluster.requireHealth(16);
