@@ -75,8 +75,7 @@ public final class Budget {
             return Math.max(0, heldBytes - ownBytes()) * heapPerByte;
         }
 
-        /** Returns how much of the common part needs no {@link SpareHeap}. */
-        public long ownBytes() {
+        private long ownBytes() {
             return commonBytes - commonBytes / 4 * 3;
         }
     }

@@ -67,7 +67,8 @@ public record Budgets(Limits limits) {
 
     /**
      * Transactions with {@code wait}, and the commands behind them. The size allows a short one for each connection. There is no
-     * reserve, because a waiter would hold it for long.
+     * reserve, because a waiter would hold it for long. {@link #heapBytes} leaves out this budget and {@link #watches}: they live on
+     * the spare heap, apart from a quarter, which is well within the share of the garbage collector.
      */
     public Size waiters() {
         long wantedBytes = limits.maxConnections() * 3 * KIB + 4 * largestBytes();
@@ -166,9 +167,6 @@ public record Budgets(Limits limits) {
                         + frames().limitBytes()
                         + pooledBytes()
                         + peers * Regions.of(keptBytes());
-        // Beyond these bytes, waiters and watches share the spare heap of the other budgets. So a cache keeps no heap
-        // for them.
-        long forWaits = waiters().ownBytes() + watches().ownBytes();
         // The sessions and the store each keep a writer, and the router's writers keep twice as much together. While a
         // task copies an entry, there are two more copies of the entry.
         long buffers = pooledBytes()
@@ -176,7 +174,7 @@ public record Budgets(Limits limits) {
                 + 2 * logBufferBytes()
                 + 2 * Regions.of(entryBytes())
                 + partitions * PARTITION_BYTES;
-        return forClients + forReplicas + forPeers + forWaits + buffers;
+        return forClients + forReplicas + forPeers + buffers;
     }
 
     /** Returns the part of {@link #heapBytes} that the budgets take only from the {@link SpareHeap}. */

@@ -64,7 +64,7 @@ class HeapLimitsTest {
         HeapLimits cache = new HeapLimits(Limits.usual(512 * MIB, MIB, 16_384), PARTITIONS, 0, true);
 
         assertThat(cache.inSmallContainer().fit(192 * MIB).loanBytes()).isZero();
-        assertThat(cache.inSmallContainer().fit(478 * MIB).itemHeapBytes()).isGreaterThanOrEqualTo(332 * MIB);
+        assertThat(cache.inSmallContainer().fit(478 * MIB).itemHeapBytes()).isGreaterThanOrEqualTo(335 * MIB);
     }
 
     @Test
@@ -84,20 +84,6 @@ class HeapLimitsTest {
                         .isEqualTo(usual.budgets().openTransactions());
             }
         }
-    }
-
-    @Test
-    void theHeapOfTheBudgetsIncludesWhatWaitersAndWatchesMayTakeInAFullNode() {
-        Budgets few = Limits.usual(256 * MIB, MIB, 1_000).budgets();
-        Budgets many = Limits.usual(256 * MIB, MIB, 2_000).budgets();
-        long moreOfWaits = many.waiters().ownBytes()
-                + many.watches().ownBytes()
-                - few.waiters().ownBytes()
-                - few.watches().ownBytes();
-
-        assertThat(moreOfWaits).isPositive();
-        assertThat(many.heapBytes(PARTITIONS, PEERS) - few.heapBytes(PARTITIONS, PEERS))
-                .isEqualTo(1_000 * SpareHeap.CONNECTION_BYTES + moreOfWaits);
     }
 
     @Test
