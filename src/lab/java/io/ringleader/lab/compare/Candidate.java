@@ -37,6 +37,8 @@ abstract class Candidate {
     private static final long STOP_SECONDS = 20;
     private static final int STORING_CONNECTIONS = 16;
     private static final int STORING_PIPELINE = 64;
+    /** Limit for the values of one pipeline, because the generator waits only a few seconds for its last answers. */
+    private static final int STORING_BYTES = 1 << 20;
 
     final String name;
     final Protocol protocol;
@@ -125,10 +127,10 @@ abstract class Candidate {
         }
     }
 
-    /** A load that stores this number of keys, and does nothing else. */
+    /** A load that stores this number of keys, and then reads them for a second. */
     BenchOptions storing(long keys, int valueBytes, boolean verify) {
         return new BenchOptions.Builder(protocol, servers)
-                .connections(STORING_CONNECTIONS, STORING_PIPELINE)
+                .connections(STORING_CONNECTIONS, Math.max(1, Math.min(STORING_PIPELINE, STORING_BYTES / valueBytes)))
                 .keys(keys)
                 .valueBytes(valueBytes, valueBytes)
                 .getRatio(1)

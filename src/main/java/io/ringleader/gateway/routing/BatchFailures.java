@@ -3,6 +3,7 @@ package io.ringleader.gateway.routing;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.loop.Clock;
+import io.ringleader.mark.Marks;
 import io.ringleader.store.command.ChannelIds;
 import java.util.List;
 
@@ -27,6 +28,20 @@ final class BatchFailures {
             failAll(batch, subject() + " could not send the command in time");
         } else if (batch.hasGivenUpWrite()) {
             batch.aside.takeOut(Batch.Waiting::isGivenUp, settings).failAll(true, ResultHandler.GIVEN_UP);
+        }
+    }
+
+    /**
+     * Removes the reads whose results would be ignored. Called when a partition has answered only a part of the batch.
+     * Suppose a client pipelines 1,000 gets of 1 MB, and its session has room for 4 results: otherwise the session would
+     * wait for a gigabyte that it cannot keep, and its next reads would time out.
+     */
+    void dropIgnoredReads(Batch rest) {
+        if (!rest.queue.write && rest.unanswered().stream().anyMatch(Batch.Waiting::isIgnored)) {
+            Marks.reached("reads whose results have no room are dropped");
+            for (SteppingAside.Command each : rest.aside.takeCommands(Batch.Waiting::isIgnored)) {
+                each.client().onDropped(each.waiting().slot());
+            }
         }
     }
 

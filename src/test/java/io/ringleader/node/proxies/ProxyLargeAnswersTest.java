@@ -6,11 +6,14 @@ import static io.ringleader.memcached.BinaryPackets.response;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.node.RawClient;
 import io.ringleader.proxy.ProxyOptions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -90,5 +93,28 @@ class ProxyLargeAnswersTest {
         slow.setReading(true);
 
         awaitText(slow, ("VA 600000\r\n" + value + "\r\n").repeat(12));
+    }
+
+    /** The session has room for only a few of these values, and each value takes 50 ms on its link. */
+    @Test
+    void aLongPipelineOfLargeGetsDoesNotWaitForValuesThatHaveNoRoom() {
+        for (int key = 0; key < 4; key++) {
+            store("k" + key, 1_000_000);
+        }
+        cluster.nodes().forEach(id -> cluster.world().limitLink(proxy.host, SimCluster.host(id), 160_000_000));
+        List<Long> answeredMillis = new ArrayList<>(List.of(cluster.nowMillis()));
+
+        for (int i = 0; i < 200; i++) {
+            client.expect(answer -> {
+                assertThat(answer).startsWith("VALUE");
+                answeredMillis.add(cluster.nowMillis());
+            });
+        }
+        client.sendOnly("get k0\r\nget k1\r\nget k2\r\nget k3\r\n".repeat(50));
+        cluster.runUntil(() -> client.waiting() == 0, 60_000, "all answers");
+
+        for (int i = 1; i < answeredMillis.size(); i++) {
+            assertThat(answeredMillis.get(i) - answeredMillis.get(i - 1)).isLessThan(1_000);
+        }
     }
 }
