@@ -9,15 +9,12 @@ import io.ringleader.lab.bench.BenchOptions;
 import io.ringleader.lab.bench.BenchOptions.Distribution;
 import io.ringleader.lab.compare.Figures.Row;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Measures pipelines and large answers: through a proxy in both orders, at the nodes, and at Valkey. These rows have a table of
- * their own.
- */
-final class Pipelines {
-    private static final String PREFIX = "pipelines: ";
+/** Measures pipelines and large answers: through a proxy in both orders, at the nodes, and at Valkey. */
+final class Pipelines extends SeparateTable {
+    private static final String NAME = "pipelines";
+    private static final String PREFIX = NAME + ": ";
     private static final int LARGE_KEYS = 40;
     private static final int LARGE_BYTES = 1_000_000;
 
@@ -52,49 +49,42 @@ final class Pipelines {
 
     static final List<Row> ROWS = LINES.stream().map(Line::row).toList();
 
-    private final Figures figures = new Figures();
-    private final List<Candidate> systems = new ArrayList<>(List.of(
-            ProxiedCluster.withProxies(1),
-            ProxiedCluster.withProxyOrderedByKey(),
-            new ZonedCluster("Ringleader, no proxy", Mode.INDEX, Ringleader.PROGRAM),
-            Redis.valkey(true)));
     private final List<Line> lines;
     private final double seconds;
-    private final Turns turns;
 
     /** @param selected the rows that the user wants, of which this class measures its own */
     Pipelines(List<Row> selected, double seconds, Turns turns) {
+        super(
+                NAME,
+                List.of(
+                        ProxiedCluster.withProxies(1),
+                        ProxiedCluster.withProxyOrderedByKey(),
+                        new ZonedCluster("Ringleader, no proxy", Mode.INDEX, Ringleader.PROGRAM),
+                        Redis.valkey(true)),
+                turns);
         lines = LINES.stream().filter(line -> selected.contains(line.row())).toList();
         this.seconds = seconds;
-        this.turns = turns;
     }
 
-    /** Measures the rows, and prints their table. Returns whether the table has all rows and all systems. */
-    boolean run(int rounds) throws IOException, InterruptedException {
-        boolean isAnyMissing = systems.removeIf(system -> !system.isInstalled());
-        try {
-            for (Candidate system : systems) {
-                turns.start(system);
-            }
-            for (int valueBytes :
-                    lines.stream().map(Line::valueBytes).distinct().toList()) {
-                measure(
-                        lines.stream()
-                                .filter(line -> line.valueBytes == valueBytes)
-                                .toList(),
-                        rounds);
-            }
-        } catch (BenchException e) {
-            throw new IOException("The rows of pipelines could not be measured: " + e.getMessage(), e);
-        } finally {
-            turns.stop(systems);
+    @Override
+    boolean hasAllRows() {
+        return lines.equals(LINES);
+    }
+
+    @Override
+    void measure(int rounds) throws IOException, InterruptedException, BenchException {
+        for (Candidate system : systems) {
+            turns.start(system);
         }
-        turns.report("pipelines.md", Table.ofFirstBesideOthers(figures.rows(), Pipelines::title, figures, systems));
-        return !isAnyMissing && lines.equals(LINES);
+        for (int valueBytes : lines.stream().map(Line::valueBytes).distinct().toList()) {
+            measureInTurn(
+                    lines.stream().filter(line -> line.valueBytes == valueBytes).toList(), rounds);
+        }
     }
 
     /** Stores the items that these lines share, warms up, and measures the lines. */
-    private void measure(List<Line> sharing, int rounds) throws IOException, InterruptedException, BenchException {
+    private void measureInTurn(List<Line> sharing, int rounds)
+            throws IOException, InterruptedException, BenchException {
         Line first = sharing.get(0);
         for (Candidate system : systems) {
             turns.giveTo(system);
@@ -106,21 +96,9 @@ final class Pipelines {
                 for (Candidate system : Turns.order(systems, round)) {
                     double perSecond = turns.measure(system, () -> ReadModes.load(line.options(system, seconds)))
                             .perSecond();
-                    Rounds.say(system.name + ": " + title(line.row()) + ": " + Figures.number(perSecond));
-                    figures.add(line.row(), system.name, round, perSecond);
+                    add(line.row(), system, round, perSecond);
                 }
             }
         }
-    }
-
-    private static String title(Row row) {
-        return row.title().substring(PREFIX.length()) + ", " + row.unit();
-    }
-
-    /** Returns the table of the manual, and the lines below it. */
-    String summary(String command) throws IOException {
-        return Table.ofSystems(figures.rows(), Pipelines::title, figures, systems)
-                + Summary.origin(systems, command)
-                + turns.remarks();
     }
 }

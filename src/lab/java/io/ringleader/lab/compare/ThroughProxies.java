@@ -17,10 +17,11 @@ import java.util.stream.Stream;
 
 /**
  * Measures three nodes behind one proxy, without a proxy, behind HAProxy, and behind 20 proxies. Beside them is
- * memcached behind twemproxy. Each system starts its three servers first, and then its proxies. These rows have a table of their own.
+ * memcached behind twemproxy. Each system starts its three servers first, and then its proxies.
  */
-final class ThroughProxies {
-    private static final String PREFIX = "proxy: ";
+final class ThroughProxies extends SeparateTable {
+    private static final String NAME = "proxy";
+    private static final String PREFIX = NAME + ": ";
     private static final int KEYS = 2_000;
 
     /** @param rate 0 if each client sends its next command when it has its answer */
@@ -64,47 +65,42 @@ final class ThroughProxies {
 
     static final List<Row> ROWS = LINES.stream().map(Line::row).toList();
 
-    private final Figures figures = new Figures();
-    private final List<Candidate> systems = new ArrayList<>(List.of(
-            ProxiedCluster.withProxies(1),
-            new ZonedCluster("Ringleader, no proxy", Mode.INDEX, Ringleader.PROGRAM),
-            ProxiedCluster.withHaproxy(),
-            ProxiedCluster.withProxies(20),
-            new Twemproxy()));
     private final List<Line> lines;
     private final double seconds;
-    private final Turns turns;
 
     /** @param selected the rows that the user wants, of which this class measures its own */
     ThroughProxies(List<Row> selected, double seconds, Turns turns) {
+        super(
+                NAME,
+                List.of(
+                        ProxiedCluster.withProxies(1),
+                        new ZonedCluster("Ringleader, no proxy", Mode.INDEX, Ringleader.PROGRAM),
+                        ProxiedCluster.withHaproxy(),
+                        ProxiedCluster.withProxies(20),
+                        new Twemproxy()),
+                turns);
         lines = LINES.stream().filter(line -> selected.contains(line.row)).toList();
         this.seconds = seconds;
-        this.turns = turns;
     }
 
-    /** Measures the rows, and prints their table. Returns whether the table has all rows and all systems. */
-    boolean run(int rounds) throws IOException, InterruptedException {
-        boolean isAnyMissing = systems.removeIf(system -> !system.isInstalled());
-        try {
-            for (Candidate system : systems) {
-                turns.start(system);
-                ReadModes.load(system.storing(KEYS, Load.VALUE_BYTES, true));
-                List<Traffic> warming = Stream.of(SETS, GETS, UNIX_MIX)
-                        .filter(traffic -> traffic.suits(system))
-                        .toList();
-                turns.warmUp(system, warming, traffic -> ReadModes.load(options(system, traffic, 1)));
-            }
-            List<Traffic> loads = lines.stream().map(Line::traffic).distinct().toList();
-            measureInTurn(
-                    loads.stream().filter(traffic -> !traffic.equals(LARGE)).toList(), rounds);
-            measureInTurn(loads.stream().filter(LARGE::equals).toList(), rounds);
-        } catch (BenchException e) {
-            throw new IOException("The rows of proxies could not be measured: " + e.getMessage(), e);
-        } finally {
-            turns.stop(systems);
+    @Override
+    boolean hasAllRows() {
+        return lines.equals(LINES);
+    }
+
+    @Override
+    void measure(int rounds) throws IOException, InterruptedException, BenchException {
+        for (Candidate system : systems) {
+            turns.start(system);
+            ReadModes.load(system.storing(KEYS, Load.VALUE_BYTES, true));
+            List<Traffic> warming = Stream.of(SETS, GETS, UNIX_MIX)
+                    .filter(traffic -> traffic.suits(system))
+                    .toList();
+            turns.warmUp(system, warming, traffic -> ReadModes.load(options(system, traffic, 1)));
         }
-        turns.report("proxy.md", Table.ofFirstBesideOthers(figures.rows(), ThroughProxies::title, figures, systems));
-        return !isAnyMissing && lines.equals(LINES);
+        List<Traffic> loads = lines.stream().map(Line::traffic).distinct().toList();
+        measureInTurn(loads.stream().filter(traffic -> !traffic.equals(LARGE)).toList(), rounds);
+        measureInTurn(loads.stream().filter(LARGE::equals).toList(), rounds);
     }
 
     /** A system gets all loads of a round one after the other, so that its rows can be compared, too. */
@@ -114,14 +110,15 @@ final class ThroughProxies {
             for (Candidate system : Turns.order(systems, round)) {
                 for (Traffic traffic : loads) {
                     if (traffic.suits(system)) {
-                        add(system, traffic, round, turns.measure(system, () -> measure(system, traffic)));
+                        addTurn(system, traffic, round, turns.measure(system, () -> measureTurn(system, traffic)));
                     }
                 }
             }
         }
     }
 
-    private Turn measure(Candidate system, Traffic traffic) throws IOException, InterruptedException, BenchException {
+    private Turn measureTurn(Candidate system, Traffic traffic)
+            throws IOException, InterruptedException, BenchException {
         ServerCpu nodes = new ServerCpu(system.pids().subList(0, ZonedCluster.NODES));
         BenchResult result = ReadModes.load(options(system, traffic, seconds), new LoadGenerator.Observer() {
             @Override
@@ -144,12 +141,10 @@ final class ThroughProxies {
         return Long.parseLong(status.replaceFirst("(?s).*VmHWM:\\s*(\\d+) kB.*", "$1")) / 1024.0;
     }
 
-    private void add(Candidate system, Traffic traffic, int round, Turn turn) {
+    private void addTurn(Candidate system, Traffic traffic, int round, Turn turn) {
         for (Line line : lines) {
             if (line.traffic.equals(traffic)) {
-                double figure = line.figure.applyAsDouble(turn);
-                Rounds.say(system.name + ": " + title(line.row) + ": " + Figures.number(figure));
-                figures.add(line.row, system.name, round, figure);
+                add(line.row, system, round, line.figure.applyAsDouble(turn));
             }
         }
     }
@@ -168,16 +163,10 @@ final class ThroughProxies {
                 .build();
     }
 
-    private static String title(Row row) {
-        return row.title().substring(PREFIX.length()) + ", " + row.unit();
-    }
-
-    /** Returns the table of the manual, and the lines below it. */
-    String summary(String command) throws IOException {
+    @Override
+    List<Candidate> programs() {
         List<Candidate> programs = new ArrayList<>(systems);
         programs.add(new Memcached(0)); // only for its version
-        return Table.ofSystems(figures.rows(), ThroughProxies::title, figures, systems)
-                + Summary.origin(programs, command)
-                + turns.remarks();
+        return programs;
     }
 }
