@@ -79,7 +79,7 @@ final class Dialler {
     private final DialledLink.Listener listener;
     private final Logins logins;
     private final ByteWriter scratch = ByteWriter.gathering();
-    private final FrameBuffers frameBuffers;
+    final FrameBuffers frameBuffers = new FrameBuffers();
     private final LogLimiter logLimiter = new LogLimiter(LOG_NANOS);
     private final Map<HostPort, Target> targets = new LinkedHashMap<>();
     private final List<Target> seeds;
@@ -94,7 +94,6 @@ final class Dialler {
         this.options = options;
         this.env = env;
         this.listener = listener;
-        frameBuffers = new FrameBuffers(options.keptFrameBytes());
         logins = new Logins(options.passwords());
         seeds = options.servers().stream().map(this::target).toList();
     }

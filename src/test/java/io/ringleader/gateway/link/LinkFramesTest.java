@@ -2,7 +2,9 @@ package io.ringleader.gateway.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.budget.Budget;
 import io.ringleader.gateway.BatchResult;
+import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.net.Connection;
 import io.ringleader.store.command.ByteWriter;
 import java.nio.ByteBuffer;
@@ -13,6 +15,19 @@ import org.junit.jupiter.api.Test;
 
 class LinkFramesTest {
     private static final int LONG_BYTES = 100_000;
+    private static final int BUDGET_BYTES = 10 * LONG_BYTES;
+
+    private final VirtualWorld world = new VirtualWorld(1, 0);
+    private final Budget budget = new Budget(
+            new Budget.Size("answers", BUDGET_BYTES, BUDGET_BYTES),
+            world.process("proxy").loop("loop", 0),
+            1_000_000_000);
+
+    private FrameBuffers pool(long keptMaxBytes) {
+        FrameBuffers buffers = new FrameBuffers();
+        buffers.keepIn(budget, keptMaxBytes);
+        return buffers;
+    }
 
     /** Remembers the written bytes, and the arrays from which they came. */
     private static final class Wire implements Connection {
@@ -48,7 +63,7 @@ class LinkFramesTest {
     private static Wire send(ByteWriter scratch, byte[] results) {
         Wire wire = new Wire();
         BatchResult result = BatchResult.ok(1, 2, results).at(3, 4, new long[] {5, 6});
-        new LinkFrames(wire, scratch, new FrameBuffers(0))
+        new LinkFrames(wire, scratch, new FrameBuffers())
                 .send(new LinkMessage.Answer(result.withWriters(new long[] {7, 8})));
         return wire;
     }
@@ -95,7 +110,7 @@ class LinkFramesTest {
 
     @Test
     void longAnswersOfSimilarSizesStayInOneBuffer() {
-        FrameBuffers buffers = new FrameBuffers(2 * LONG_BYTES);
+        FrameBuffers buffers = pool(2 * LONG_BYTES);
         byte[] first = receive(buffers, LONG_BYTES);
 
         assertThat(receive(buffers, LONG_BYTES + 250)).isSameAs(first);
@@ -104,14 +119,14 @@ class LinkFramesTest {
 
     @Test
     void aBufferAboveTheLimitIsNotKept() {
-        FrameBuffers buffers = new FrameBuffers(LONG_BYTES / 2);
+        FrameBuffers buffers = pool(LONG_BYTES / 2);
 
         assertThat(receive(buffers, LONG_BYTES)).isNotSameAs(receive(buffers, LONG_BYTES));
     }
 
     @Test
     void aFullPoolDropsItsSmallestBuffer() {
-        FrameBuffers buffers = new FrameBuffers(LONG_BYTES);
+        FrameBuffers buffers = pool(LONG_BYTES);
         ByteBuffer small = buffers.take(LONG_BYTES / 2);
         ByteBuffer large = buffers.take(LONG_BYTES * 3 / 4);
         buffers.giveBack(large);
@@ -119,5 +134,36 @@ class LinkFramesTest {
 
         assertThat(buffers.take(1)).isSameAs(large);
         assertThat(buffers.take(1)).isNotSameAs(small);
+    }
+
+    @Test
+    void aBufferCountsInTheBudgetWhileItIsFree() {
+        FrameBuffers buffers = pool(2 * LONG_BYTES);
+
+        receive(buffers, LONG_BYTES);
+        assertThat(budget.usedBytes()).isGreaterThan(LONG_BYTES);
+
+        buffers.take(LONG_BYTES);
+        assertThat(budget.usedBytes()).isZero();
+    }
+
+    @Test
+    void aBufferIsNotKeptIfTheBudgetHasNoRoom() {
+        FrameBuffers buffers = pool(2 * LONG_BYTES);
+        budget.claim().growNow(BUDGET_BYTES - LONG_BYTES, Budget.ANY);
+
+        assertThat(receive(buffers, LONG_BYTES)).isNotSameAs(receive(buffers, LONG_BYTES));
+    }
+
+    @Test
+    void aHolderThatWaitsGetsTheMemoryOfFreeBuffers() {
+        receive(pool(2 * LONG_BYTES), LONG_BYTES);
+        budget.claim().growNow(BUDGET_BYTES, Budget.ANY); // takes the reserve
+        Budget.Claim holder = budget.claim(() -> {});
+        assertThat(holder.grow(BUDGET_BYTES - LONG_BYTES, Budget.ANY)).isFalse();
+
+        world.runUntil(() -> !holder.isWaiting(), 100);
+
+        assertThat(holder.bytes()).isEqualTo(BUDGET_BYTES - LONG_BYTES);
     }
 }

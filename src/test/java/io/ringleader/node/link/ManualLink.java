@@ -148,7 +148,7 @@ final class ManualLink implements ConnectionHandler, LinkFrames.Receiver {
     public int onBytes(ByteBuffer in) {
         if (frames == null && in.remaining() >= Replies.OK.length) {
             assertThat(in.getInt()).isEqualTo(ByteWriter.getInt(Replies.OK, 0));
-            frames = new LinkFrames(connection, ByteWriter.gathering(), new FrameBuffers(0));
+            frames = new LinkFrames(connection, ByteWriter.gathering(), new FrameBuffers());
         }
         return frames == null ? 0 : frames.read(in, this);
     }
