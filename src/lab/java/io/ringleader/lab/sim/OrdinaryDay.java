@@ -9,6 +9,7 @@ import io.ringleader.lab.sim.fault.Faults;
 import io.ringleader.lab.sim.fault.ProxyFaults;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.workload.Caches;
+import io.ringleader.lab.sim.workload.PipelinesBesideFault;
 import io.ringleader.lab.sim.workload.PopularPages;
 import io.ringleader.lab.sim.workload.Regulars;
 import io.ringleader.ring.Ring;
@@ -136,7 +137,9 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
         if (plan.faultOfDay.is(Fault.Trait.SLOW_FAILOVER) || (!plan.isShort && random.nextBoolean())) {
             cluster().runMillis(RETURN_MILLIS + FAILOVER_MAX_MILLIS); // a slow node must not get its leaderships back
         }
-        if (plan.lasting != Plan.Lasting.NEVER) {
+        if (isQuiet) {
+            watchPipelines(withProxies(others).get(0), healthy);
+        } else if (plan.lasting != Plan.Lasting.NEVER) {
             new HeapWatch(cluster()).requireNoGrowth(cluster()::runMillis);
         }
         scene.heal(trouble -> true);
@@ -146,6 +149,14 @@ record OrdinaryDay(Plan plan, Scene scene, Answers answers, Random random, Cover
             stopAll.run();
             strikeRestarts(ring, healthy);
         }
+    }
+
+    private void watchPipelines(int gateway, List<Integer> healthy) {
+        PipelinesBesideFault check = new PipelinesBesideFault(cluster(), random, gateway, healthy);
+        if (plan.faultOfDay.name().equals("full disk")) {
+            check.fillLog();
+        }
+        check.run(plan.faultOfDay.is(Fault.Trait.SLOW_FAILOVER));
     }
 
     /** Any node may be killed, so only proxies have clients. */
