@@ -31,6 +31,9 @@ final class MergedRun implements TwoPhaseCommit.Owner {
     /** Whether the only member gets no further attempt. */
     private final boolean isLastTry;
 
+    /** Whether the attempt first asks only its gate, see {@link TurnTaking}. */
+    private final boolean takesTurn;
+
     private final TransactionPlan plan;
     private final long beganNanos;
 
@@ -50,22 +53,40 @@ final class MergedRun implements TwoPhaseCommit.Owner {
         plan = members.size() == 1
                 ? members.get(0).plan
                 : TransactionPlan.merge(members.stream().map(run -> run.plan).toList());
+        takesTurn = !isLastTry && merger.turns.isOn() && plan.partitions().length > 1;
     }
 
     void begin() {
         Attempts attempts = coordinator.attempts;
-        boolean isShared = members.size() > 1;
-        List<int[]> order = isShared
-                ? List.of(plan.partitions())
-                : PrepareOrder.of(plan, CommitRequest.NO_PARTITIONS, coordinator.router.status::isSilent);
+        List<int[]> order = order();
         attempt = new TwoPhaseCommit(attempts.newId(), this, plan, TransactionCommands.NO_START_TIME, order, attempts);
         attempts.add(attempt, new VoteTimer(attempt, coordinator.settings, beganNanos, order.size() > 1, null));
         members.forEach(run -> run.join(attempt));
         attempt.prepare();
-        if (isShared) {
+        if (members.size() > 1) {
             Marks.reached("runs of several clients are merged");
-            plan.forgetCommands(); // the router has them now, and no budget counts this copy
         }
+        forgetSentCommands();
+    }
+
+    private List<int[]> order() {
+        if (takesTurn) {
+            return TurnTaking.gateFirst(plan);
+        }
+        return members.size() > 1
+                ? List.of(plan.partitions())
+                : PrepareOrder.of(plan, CommitRequest.NO_PARTITIONS, coordinator.router.status::isSilent);
+    }
+
+    /** Frees the merged copy of the commands as soon as no further partition needs it, because no budget counts it. */
+    private void forgetSentCommands() {
+        if (members.size() > 1 && (attempt.votes.wereAllAsked() || attempt.votes.outcome() != Outcome.OPEN)) {
+            plan.forgetCommands();
+        }
+    }
+
+    private boolean isAtGate() {
+        return takesTurn && !attempt.votes.wereAllAsked();
     }
 
     // ---- the outcome
@@ -77,6 +98,7 @@ final class MergedRun implements TwoPhaseCommit.Owner {
             hasAllVotes = true;
             merger.onAllVotes(coordinator.clock.monotonicNanos() - beganNanos);
         }
+        forgetSentCommands();
         if (remaining.isEmpty()) {
             return;
         }
@@ -106,6 +128,9 @@ final class MergedRun implements TwoPhaseCommit.Owner {
             resultBytes += results == null ? 0 : results.length;
         }
         merger.onResults(resultBytes / plan.commands());
+        if (takesTurn && !attempt.isPreparing()) {
+            merger.endTurn();
+        }
         for (Run run : members) {
             byte[][] own = nextResults(run.plan, readers);
             if (run.isAnswered()) {
@@ -163,7 +188,14 @@ final class MergedRun implements TwoPhaseCommit.Owner {
             return;
         }
         merger.onObstacle();
-        if (causes.size() * FEW_SHARE <= again.size()
+        if (showsPopularKeys()) {
+            merger.turns.start();
+        }
+        if (again.stream().allMatch(this::waitsForTurn)) {
+            Marks.reached("a merged run waits for its turn");
+            merger.repeat(again);
+            merger.pauseUntilTurn();
+        } else if (causes.size() * FEW_SHARE <= again.size()
                 || spared.stream().anyMatch(run -> run.tries() >= LASTING_SHARED)) {
             Marks.reached("a merged run goes on without the members that have met an obstacle");
             merger.repeat(causes);
@@ -182,7 +214,16 @@ final class MergedRun implements TwoPhaseCommit.Owner {
     /** The run of another gateway ends soon. But a large value, a hold, or the lock of a frozen proxy stops each attempt. */
     private boolean hasLastingObstacle(Run run) {
         int lasting = members.size() == 1 ? LASTING_ALONE : LASTING_SHARED;
-        return isCause(run) && (run.plan.followsCut() || run.sameObstacles() >= lasting);
+        return isCause(run) && (run.plan.followsCut() || (run.sameObstacles() >= lasting && !waitsForTurn(run)));
+    }
+
+    private boolean waitsForTurn(Run run) {
+        boolean hasRival = isAtGate() ? attempt.votes.refusals() > 0 : showsPopularKeys();
+        return hasRival && run.tries() < TurnTaking.triesMax(plan);
+    }
+
+    private boolean showsPopularKeys() {
+        return TurnTaking.showsPopularKeys(plan, attempt.votes.refusals());
     }
 
     /** Tells the remaining members their obstacles, and takes out each member that no longer waits for a vote. */
@@ -229,7 +270,11 @@ final class MergedRun implements TwoPhaseCommit.Owner {
     /** Withdraws early if a member waits only for the partitions of other members. */
     void tick() {
         remaining = takeAll(); // without the members whose time is up
-        if (!hasWithdrawn
+        if (isAtGate() && isOverdue() && attempt.votes.outcome() == Outcome.OPEN) {
+            Marks.reached("a merged run gives up at a slow gate");
+            merger.turns.stop();
+            attempt.giveUp();
+        } else if (!hasWithdrawn
                 && isOverdue()
                 && attempt.canWithdraw()
                 && !remaining.stream().allMatch(this::needsMissingVote)) {

@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * Group commit for runs: the runs that arrive while a run is in flight become the next {@link MergedRun}.
  * So they share their entries in the logs, and cannot abort each other. After a collision with another gateway, the next
- * merged run begins after a random pause.
+ * merged run begins after a random pause. Gateways with popular keys {@linkplain TurnTaking take turns}.
  *
  * <p>No client waits long for another client:
  *
@@ -36,6 +36,7 @@ final class RunMerger {
     /** The newest run has a weight of 1 / SMOOTHING in {@link #resultBytes}. */
     private static final int SMOOTHING = 4;
 
+    final TurnTaking turns = new TurnTaking();
     private final Coordinator coordinator;
 
     /** The merged runs for which a member waits. */
@@ -176,10 +177,28 @@ final class RunMerger {
 
     /** Suppose the runs of two gateways have aborted each other. Without a pause, their next runs would collide, too. */
     void pause(int collisions) {
+        pauseRandomly(usualNanos * Math.min(2 * collisions, PAUSE_MAX_RUNS));
+    }
+
+    /** A refusal at the gate costs little, so the run asks again soon. */
+    void pauseUntilTurn() {
+        pauseRandomly(2 * usualNanos);
+    }
+
+    /** Pauses for as long as the run has taken, so that a gateway that waits at its gate gets the next turn. */
+    void endTurn() {
+        turns.onCommitted();
+        pauseFor(usualNanos);
+    }
+
+    private void pauseRandomly(long mostNanos) {
+        pauseFor(coordinator.random.nextLong(Math.min(PATIENCE_MIN_NANOS, mostNanos) + 1));
+    }
+
+    private void pauseFor(long nanos) {
         if (!isPausing) {
             isPausing = true;
-            long mostNanos = Math.min(PATIENCE_MIN_NANOS, usualNanos * Math.min(2 * collisions, PAUSE_MAX_RUNS));
-            coordinator.after(coordinator.random.nextLong(mostNanos + 1), () -> {
+            coordinator.after(nanos, () -> {
                 isPausing = false;
                 beginIfFree();
             });

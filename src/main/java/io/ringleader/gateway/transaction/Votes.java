@@ -85,6 +85,15 @@ final class Votes {
         return asked[participant];
     }
 
+    boolean wereAllAsked() {
+        for (boolean each : asked) {
+            if (!each) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     boolean isMissing(int participant) {
         return asked[participant] && ballot.isMissing(participant);
     }
@@ -217,6 +226,13 @@ final class Votes {
     /** Returns the results of the participant's commands; null if they have not arrived. */
     byte[] results(int participant) {
         return results[participant];
+    }
+
+    /** Returns how many participants have named a command that they cannot execute now. */
+    int refusals() {
+        return (int) IntStream.range(0, partitions.length)
+                .filter(this::namesObstacle)
+                .count();
     }
 
     /**

@@ -47,6 +47,7 @@ class IndependentPipelinesTest {
         private final Supplier<List<String>> pipelines;
         private long sentMillis;
         private long longestMillis;
+        private int answered;
 
         Sender(SimProxy at, Supplier<List<String>> pipelines) {
             this.pipelines = pipelines;
@@ -67,6 +68,7 @@ class IndependentPipelinesTest {
                 errors.add(answer);
             } else if (client.waiting() == 0) {
                 longestMillis = longestMillis();
+                answered++;
                 send();
             }
         }
@@ -161,18 +163,53 @@ class IndependentPipelinesTest {
         bystander.requireServedWithin(WAIT_MAX_MILLIS);
     }
 
-    @Test
-    void noPipelineStarvesIfTwentyProxiesChangePopularKeys() {
-        start(3);
-        List<SimProxy> proxies = IntStream.range(2, 22)
+    private List<String> popularSets() {
+        return sets(any -> "k" + (int) Math.pow(1_000, random.nextDouble()));
+    }
+
+    /** Starts new proxies whose clients set popular keys, and lets them work for a second. */
+    private List<Sender> setPopularKeys(int proxyCount, int clientsOfEach) {
+        List<SimProxy> proxies = IntStream.range(2, 2 + proxyCount)
                 .mapToObj(number -> new SimProxy(cluster, number).awaitReady())
                 .toList();
         List<Sender> senders = new ArrayList<>();
-        for (int i = 0; i < 2 * proxies.size(); i++) {
-            senders.add(new Sender(
-                    proxies.get(i / 2), () -> sets(any -> "k" + (int) Math.pow(1_000, random.nextDouble()))));
+        for (int i = 0; i < clientsOfEach * proxyCount; i++) {
+            senders.add(new Sender(proxies.get(i / clientsOfEach), this::popularSets));
         }
         cluster.runMillis(1_000);
+        return senders;
+    }
+
+    @Test
+    void noPipelineStarvesIfTwentyProxiesChangePopularKeys() {
+        start(3);
+        setPopularKeys(20, 2).forEach(each -> each.requireServedWithin(500));
+    }
+
+    /** Without turns, their runs abort each other, and only about 300 pipelines are answered. */
+    @Test
+    void threeBusyProxiesTakeTurnsAtPopularKeys() {
+        start(3);
+        List<Sender> senders = setPopularKeys(3, 16);
         senders.forEach(each -> each.requireServedWithin(500));
+        assertThat(senders.stream().mapToInt(each -> each.answered).sum()).isGreaterThan(500);
+    }
+
+    /** The popular key makes its partition the gate of most runs. */
+    @Test
+    void aGateThatGoesSilentDelaysOtherPipelinesOnlyBriefly() {
+        start(1);
+        int victim = cluster.leaderOf(cluster.partitionOf("k1"));
+        int[] healthy = IntStream.range(0, PARTITIONS)
+                .filter(partition -> cluster.leaderOf(partition) != victim)
+                .toArray();
+        for (int i = 0; i < 16; i++) {
+            new Sender(proxy, this::popularSets);
+        }
+        setPopularKeys(1, 16);
+        cluster.pause(victim, 20_000);
+        Sender bystander = sender(sets(i -> cluster.keyOf(healthy[i % healthy.length], 200 + i)));
+        cluster.runMillis(1_000);
+        bystander.requireServedWithin(WAIT_MAX_MILLIS);
     }
 }
