@@ -31,7 +31,6 @@ class PipelinesBesideFaultTest {
         check = new PipelinesBesideFault(cluster, new Random(1), GATEWAY, healthy);
     }
 
-
     @Test
     void slowSyncsDoNotSlowThePipelinesOfOtherPartitions() {
         cluster.syncDelay(VICTIM, 300);

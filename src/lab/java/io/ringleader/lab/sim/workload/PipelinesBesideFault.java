@@ -53,7 +53,8 @@ public final class PipelinesBesideFault extends PausingClients<SimCluster> {
 
     /** A full disk refuses writes only when the log has used up its segments. A {@code replace} of no item fills only the log. */
     public void fillLog() {
-        int hit = all.stream().filter(each -> !healthy.contains(each)).findFirst().orElseThrow();
+        int hit =
+                all.stream().filter(each -> !healthy.contains(each)).findFirst().orElseThrow();
         String value = "7".repeat((int) Math.min(FILL_BYTES, cluster.options().itemMaxBytes / 2));
         String command = TextClient.store("replace", cluster.keyOf(hit, FIRST_KEY), 0, value);
         TextClient client = cluster.clientHost().unjudgedClient(gateway);
