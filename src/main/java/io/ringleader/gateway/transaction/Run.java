@@ -26,6 +26,7 @@ final class Run extends CommitRequest {
     private int[] obstacles;
 
     private int sameObstacles;
+    private boolean hasMovingObstacles;
 
     Run(Coordinator coordinator, TransactionPlan plan, Coordinator.Client client, long beganNanos) {
         super(coordinator, plan, client, beganNanos);
@@ -59,7 +60,14 @@ final class Run extends CommitRequest {
     void meet(int[] found) {
         coordinator.counts.cutRuns++;
         sameObstacles = Arrays.equals(obstacles, found) ? sameObstacles + 1 : 1;
+        boolean wasHit = obstacles != null && isHit();
         obstacles = found;
+        hasMovingObstacles = wasHit && isHit() && sameObstacles == 1;
+    }
+
+    /** Whether the last two attempts were stopped at different commands. Large values stop each attempt at the same commands. */
+    boolean hasMovingObstacles() {
+        return hasMovingObstacles;
     }
 
     void leaveAttempt() {

@@ -195,6 +195,23 @@ class IndependentPipelinesTest {
         assertThat(senders.stream().mapToInt(each -> each.answered).sum()).isGreaterThan(500);
     }
 
+    /** Partitions refuse a run for large values as they do for locked keys, but waiting for a turn would not help. */
+    @Test
+    void largeValuesInManyPartitionsAreNotTakenForPopularKeys() {
+        start(3);
+        List<String> pipeline = new ArrayList<>();
+        IntStream.range(0, 300).forEach(i -> pipeline.add(TextClient.set("n" + i, 0, "1")));
+        for (int partition = 0; partition < 6; partition++) {
+            String key = cluster.keyOf(partition, 900);
+            proxy.client().ask(TextClient.set(key, 0, "v".repeat(70_000)));
+            pipeline.add(150, "get " + key);
+        }
+        sender(pipeline);
+        Sender bystander = sender(sets(i -> "own" + i));
+        cluster.runMillis(700);
+        bystander.requireServedWithin(WAIT_MAX_MILLIS / 2);
+    }
+
     /** The popular key makes its partition the gate of most runs. */
     @Test
     void aGateThatGoesSilentDelaysOtherPipelinesOnlyBriefly() {
