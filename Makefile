@@ -277,8 +277,8 @@ bench-resident: build ## Measure the resident memory of a full cache beside memc
 bench-restart: build ## Measure what snapshots of a GiB cost, and how long a restart with it takes (ARGS="--bytes 100000000")
 	@$(MEASURE).RestartBench $(ARGS)
 
-bench-repartition: build ## Measure the outage of a repartition of a GB, beside a restore (ARGS=1000000 items)
-	@src/lab/bin/repartition-pause.sh $(or $(ARGS),1000000)
+bench-repartition: build ## Measure the longest wait of a client during a repartition (ARGS="1000000 1000": items, bytes of a value)
+	@src/lab/bin/repartition-pause.sh $(or $(ARGS),1000000 1000)
 
 bench-backup: build ## Measure the longest wait of a client while backups run (SECONDS=20)
 	@src/lab/bin/backup-pause.sh $(or $(SECONDS),20)

@@ -1,15 +1,17 @@
 #!/usr/bin/env bash
-# Prints how long a restore into three new nodes takes, and for how long a client of the proxy then waits while the cluster goes
-# from 16 to 32 partitions. Each row has the median and the range of three runs. The argument is the number of items of 1,000 bytes.
+# Prints the longest wait of a client of the proxy while three nodes go from 16 to 32 partitions, and how long the command takes.
+# Fails if the client gets an error. The arguments are the number of items, and the bytes of a value.
+# Each row has the median and the range of RUNS runs, by default three.
 set -euo pipefail
+export LC_ALL=C
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 items=$1
+value_bytes=$2
 port=${PORT:-21411}
 work=$(mktemp -d target/repartition.XXXX)
-config=$work/data/cluster.toml
 cluster=
-prober=
-trap '[[ -z $prober ]] || kill "$prober"; stop_cluster; rm -rf "$work"' EXIT
+command=
+trap '[[ -z $command ]] || kill "$command"; stop_cluster; rm -rf "$work"' EXIT
 
 start_cluster() {
     : > "$work/log"
@@ -24,48 +26,49 @@ start_cluster() {
 stop_cluster() {
     [[ -z $cluster ]] || { kill "$cluster" && wait "$cluster"; } || true
     cluster=
-    rm -rf "$work/data"
 }
 
-# Succeeds if the proxy answers a get that needs all partitions.
-serves() (
-    exec 2> /dev/null
-    exec 3<> "/dev/tcp/127.0.0.1/$((port + 3000))" || exit
-    printf 'get %s\r\n' "$(echo missing{1..300})" >&3
-    read -r -t 10 answer <&3 && [[ $answer == END* ]]
-)
-
-# Prints the seconds since $1.
-since() { awk "BEGIN { printf \"%.1f\n\", $(date +%s.%N) - $1 }"; }
-
-measure_pause() {
-    local served
-    while serves; do
-        served=$(date +%s.%N)
-        sleep 0.1
-    done
-    until serves; do sleep 0.1; done
-    since "$served"
+ask() { # REQUEST ANSWER
+    local answer='no answer'
+    printf '%s\r\n' "$1" >&3
+    read -r -t 60 answer <&3 && [[ $answer == "$2"$'\r' ]] && return
+    echo "The client has got \"$answer\" instead of \"$2\"." >&2
+    exit 1
 }
 
-start_cluster
-bin/ringleader bench --servers "127.0.0.1:$port" --keys "$items" --value-bytes 1000 --pipeline 16 --preload --warmup-seconds 0 \
-    --seconds 1 > /dev/null
-bin/ringleader backup --config "$config" --out "$work/backup"
-stop_cluster
-for _ in 1 2 3; do
+# Writes a key, and reads in all partitions. Raises $longest, which is in microseconds.
+probe() {
+    local began=${EPOCHREALTIME/./} waited
+    ask "set probe$RANDOM 0 0 1"$'\r\nx' STORED
+    ask "get $(echo missing{1..300})" END
+    waited=$((${EPOCHREALTIME/./} - began))
+    longest=$((waited > longest ? waited : longest))
+    sleep 0.02
+}
+
+measure() {
+    local began longest=0
+    exec 3<> "/dev/tcp/127.0.0.1/$((port + 3000))"
+    for _ in {1..100}; do probe; done # Java compiles
+    began=$SECONDS longest=0
+    bin/ringleader repartition --config "$work/data/cluster.toml" --partitions 32 --yes > /dev/null &
+    command=$!
+    while kill -0 "$command" 2> /dev/null; do probe; done
+    wait "$command"
+    command=
+    awk "BEGIN { printf \"%.2f\n\", $longest / 1e6 }" >> "$work/longest wait"
+    echo $((SECONDS - began)) >> "$work/whole command"
+}
+
+for ((run = 0; run < ${RUNS:-3}; run++)); do
     start_cluster
-    began=$(date +%s.%N)
-    bin/ringleader restore "$work/backup" --config "$config" --old-is-gone > /dev/null
-    since "$began" >> "$work/restore"
-    measure_pause >> "$work/repartition" &
-    prober=$!
-    bin/ringleader repartition --config "$config" --partitions 32 --yes | grep 'will be closed'
-    wait "$prober"
-    prober=
+    bin/ringleader bench --servers "127.0.0.1:$port" --keys "$items" --value-bytes "$value_bytes" --pipeline 16 --preload \
+        --warmup-seconds 0 --seconds 1 > /dev/null
+    measure
     stop_cluster
+    rm -rf "$work/data"
 done
-for row in restore repartition; do
+for row in 'longest wait' 'whole command'; do
     mapfile -t seconds < <(sort -n "$work/$row")
-    printf '%-12s %s s (%s–%s)\n' "$row" "${seconds[1]}" "${seconds[0]}" "${seconds[2]}"
+    printf '%-14s %s s (%s–%s)\n' "$row" "${seconds[${#seconds[@]} / 2]}" "${seconds[0]}" "${seconds[-1]}"
 done

@@ -202,7 +202,7 @@ final class JepsenRun {
 
     private void attack(NamespaceCluster cluster) throws IOException {
         long endNanos = journal.nanos() + plan.time().toNanos();
-        while (journal.nanos() < endNanos) {
+        while (journal.nanos() < endNanos || plan.nemesis().plan().isUnfinished(cluster)) {
             pause(Nemesis.calm(random));
             Attack attack = plan.nemesis().plan().next(cluster, random);
             if (attack.faults().isEmpty()) {
@@ -223,6 +223,9 @@ final class JepsenRun {
             }
             cluster.healAll();
             proxies.heal();
+            if (attack.repartitions()) {
+                proxies.awaitRing(cluster.ringVersion());
+            }
             if (attack.moves()) {
                 awaitInPlace(cluster);
             }

@@ -36,7 +36,7 @@ final class Nemeses {
     private Nemeses() {}
 
     /**
-     * The nemeses with one kind of fault each, {@link #NONE}, {@link Membership}, and {@link #ALL}, which also combines
+     * The nemeses with one kind of fault each, {@link #NONE}, {@link Membership}, {@link Repartitions}, and {@link #ALL}, which also combines
      * two kinds.
      */
     static List<Nemesis> all() {
@@ -49,6 +49,7 @@ final class Nemeses {
                 3,
                 Set.of(Feature.ONE_MACHINE, Feature.OWN_DISKS),
                 (cluster, random) -> new Attack("one-machine", List.of(onOneMachine(cluster, random)), false)));
+        all.add(new Nemesis(Repartitions.NAME, 4, 3, Set.of(), new Repartitions(Nemeses::kill)));
         all.add(new Nemesis(
                 Membership.NAME,
                 Membership.NODES,

@@ -28,6 +28,11 @@ record Nemesis(String name, int nodes, int replicas, Set<Feature> features, Plan
     /** Chooses the next attack. The caller asks when all earlier faults are repaired. */
     interface Plan {
         Attack next(NamespaceCluster cluster, Random random) throws IOException;
+
+        /** Whether the run needs further attacks, even if its time is over. */
+        default boolean isUnfinished(NamespaceCluster cluster) {
+            return false;
+        }
     }
 
     /**
@@ -46,7 +51,11 @@ record Nemesis(String name, int nodes, int replicas, Set<Feature> features, Plan
 
         /** Whether replicas must move after the attack. */
         boolean moves() {
-            return faults.stream().anyMatch(fault -> fault instanceof Fault.Reshaped || fault instanceof Fault.Emptied);
+            return repartitions() || faults.stream().anyMatch(fault -> fault instanceof Fault.Reshaped || fault instanceof Fault.Emptied);
+        }
+
+        boolean repartitions() {
+            return faults.stream().anyMatch(Fault.Repartitioned.class::isInstance);
         }
 
         /** Whether so many processes are killed that hardly any partition is served. */
@@ -75,6 +84,8 @@ record Nemesis(String name, int nodes, int replicas, Set<Feature> features, Plan
                 return "stop node " + stopped.node();
             } else if (fault instanceof Fault.Emptied emptied) {
                 return "empty node " + emptied.node();
+            } else if (fault instanceof Fault.Repartitioned repartition) {
+                return "repartition until " + repartition.line() + (repartition.killsCommand() ? ", kill the command" : "");
             } else if (fault instanceof Fault.Reshaped ring) {
                 return ring.replicas() + " replicas on nodes "
                         + ring.nodes().stream().sorted().toList()

@@ -6,6 +6,7 @@ import io.ringleader.lab.common.ClusterSetup;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,23 @@ public final class BridgeProxy {
                 return client.command("version").startsWith("VERSION");
             }
         });
+    }
+
+    /** Waits until the proxy has this ring. Starts the proxy again if a repartition has ended it, as a supervisor would. */
+    void awaitRing(int version) {
+        Await.untilReady(this + " has ring " + version, Children.PATIENCE, () -> {
+            if (!process.isAlive() && lastReasonToEnd().contains("the cluster was repartitioned")) {
+                start();
+            }
+            try (SocketClient client = new SocketClient(address, Children.PATIENCE)) {
+                return Integer.toString(version).equals(client.stats("").get("ring_version"));
+            }
+        });
+    }
+
+    private String lastReasonToEnd() throws IOException {
+        String text = Files.readString(log);
+        return text.substring(Math.max(0, text.lastIndexOf("This proxy ends")));
     }
 
     @Override

@@ -64,6 +64,15 @@ public sealed interface Fault {
     }
 
     /**
+     * {@code ringleader repartition} begins to double the partitions. The injection returns at a line of the command, so that the next
+     * faults hit this step. The repair repeats the command until it succeeds.
+     *
+     * @param line how that line begins
+     * @param killsCommand whether the command receives SIGKILL at this line
+     */
+    record Repartitioned(String line, boolean killsCommand) implements Fault {}
+
+    /**
      * The node's file system has no more room, and the node has used up the room that its log had reserved. Only for
      * clusters whose nodes have disks of their own.
      */

@@ -339,6 +339,11 @@ public final class NamespaceCluster implements AutoCloseable {
             delete(node(emptied.node()).data());
         } else if (fault instanceof Fault.Reshaped shape) {
             reshape(shape);
+        } else if (fault instanceof Fault.Repartitioned repartition) {
+            files.beginRepartition(repartition.line());
+            if (repartition.killsCommand()) {
+                files.close();
+            }
         } else if (fault instanceof Fault.FullDisk full) {
             node(full.node()).disk().fill(node(full.node()));
         } else if (fault instanceof Fault.StalledDisk stalled) {
@@ -384,6 +389,8 @@ public final class NamespaceCluster implements AutoCloseable {
             node(paused.node()).resume();
         } else if (fault instanceof Fault.Emptied emptied) {
             node(emptied.node()).start();
+        } else if (fault instanceof Fault.Repartitioned) {
+            files.finishRepartition(ring().nodes().stream().map(this::node).toList());
         } else if (fault instanceof Fault.FullDisk full) {
             node(full.node()).disk().empty();
         } else if (fault instanceof Fault.StalledDisk stalled) {

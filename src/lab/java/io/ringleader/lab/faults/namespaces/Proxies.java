@@ -55,6 +55,11 @@ public final class Proxies implements AutoCloseable {
         harmed = null;
     }
 
+    /** Called after a repartition. Each proxy must enter this ring, or end because of the repartition. */
+    public void awaitRing(int version) {
+        all.forEach(proxy -> proxy.awaitRing(version));
+    }
+
     public void awaitReady() {
         all.forEach(BridgeProxy::awaitReady);
     }

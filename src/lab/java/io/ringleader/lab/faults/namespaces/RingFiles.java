@@ -10,13 +10,17 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The configuration files of a {@link NamespaceCluster}, and {@code ringleader apply}, which puts the newest file into
- * force. A node that has left the ring keeps the last file that contains it. This class is not thread-safe.
+ * The configuration files of a {@link NamespaceCluster}, and the commands {@code ringleader apply} and {@code repartition}, which
+ * change the ring. A node that has left the ring keeps the last file that contains it. This class is not thread-safe.
  */
 final class RingFiles implements AutoCloseable {
     private static final String IN_FORCE = " is in force.";
@@ -32,7 +36,7 @@ final class RingFiles implements AutoCloseable {
             Map.of("cluster.name", "\"namespaces\"", "cluster.peer_secret", "\"known to all of these nodes\""));
 
     private Ring ring;
-    /** A running {@code ringleader apply --wait}, or null if there is none. */
+    /** A running {@code ringleader apply --wait} or {@code repartition}, or null if there is none. */
     private Process change;
 
     /** Writes the first file. */
@@ -98,14 +102,7 @@ final class RingFiles implements AutoCloseable {
         long endNanos = System.nanoTime() + ORDERED.toNanos();
         while (true) {
             close(); // ends the earlier process, which waits for an older ring
-            change = new ProcessBuilder(
-                            "bin/ringleader",
-                            "apply",
-                            "--wait",
-                            directory.resolve(NEWEST).toString())
-                    .redirectErrorStream(true)
-                    .redirectOutput(log().toFile())
-                    .start();
+            start("apply", "--wait");
             Await.until(
                     "ringleader apply says something", ORDERED, () -> said().contains(IN_FORCE) || !change.isAlive());
             if (said().contains(IN_FORCE)) {
@@ -134,8 +131,54 @@ final class RingFiles implements AutoCloseable {
         change = null;
     }
 
+    /** Begins to double the partitions, and returns when the command has printed this text. */
+    void beginRepartition(String text) {
+        Await.until("ringleader repartition prints " + text, MOVED, () -> {
+            boolean hasEnded = change == null || !change.isAlive();
+            boolean isPrinted = change != null && said().contains(text);
+            if (hasEnded && !isPrinted) {
+                startRepartition(); // the replicas may not have been in step
+            }
+            return isPrinted;
+        });
+    }
+
+    /** Repeats the command until it succeeds, and writes the values that it prints into the files of these nodes. */
+    void finishRepartition(Collection<NamespaceNode> nodes) throws IOException {
+        Await.until("ringleader repartition succeeds", MOVED, () -> {
+            if (!change.isAlive() && change.exitValue() != 0) {
+                startRepartition();
+            }
+            return !change.isAlive() && change.exitValue() == 0;
+        });
+        change = null;
+        for (String name : List.of("cluster.partitions", "ring.version", "ring.first_partitions")) {
+            Matcher value = Pattern.compile(" " + name.substring(name.indexOf('.') + 1) + " = (\\d+)").matcher(said());
+            if (!value.find()) {
+                throw new IOException("The command has not printed " + name + ": " + said());
+            }
+            settings.put(name, Integer.parseInt(value.group(1)));
+        }
+        write(nodes);
+    }
+
+    private void startRepartition() throws IOException {
+        start("repartition", "--partitions=" + 2 * ring.partitions(), "--yes", "--config");
+    }
+
+    /** Starts a command with the newest file as its last argument. */
+    private void start(String... words) throws IOException {
+        List<String> command = new ArrayList<>(List.of("bin/ringleader"));
+        command.addAll(List.of(words));
+        command.add(directory.resolve(NEWEST).toString());
+        change = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log().toFile())
+                .start();
+    }
+
     private Path log() {
-        return directory.resolve("apply.log");
+        return directory.resolve("command.log");
     }
 
     private String said() throws IOException {
