@@ -366,15 +366,15 @@ tests:
       - { eval_time: 90s, alertname: RingleaderProxyRefused, exp_alerts: [] }
       - { eval_time: 10m, alertname: RingleaderProxyDown, exp_alerts: [] }
       - { eval_time: 10m, alertname: RingleaderProxyRefused, exp_alerts: [] }
-  # The repartition of "planned" takes two minutes. The command for "left" was killed, and node a restarts meanwhile.
+  # The repartition of "planned" is seen once. The command for "left" was killed, and node a restarts meanwhile.
   - interval: 15s
     input_series:
-      - { series: 'ringleader_partitions_closed{job="planned", instance="a"}', values: "0 16x8 0x20" }
+      - { series: 'ringleader_partitions_closed{job="planned", instance="a"}', values: "0 16 0x20" }
       - { series: 'ringleader_partitions_closed{job="left", instance="a"}', values: "0 16x4 0 0 16x20" }
       - { series: 'ringleader_partitions_closed{job="left", instance="b"}', values: "0 16x30" }
     alert_rule_test:
-      - { eval_time: 2m, alertname: RingleaderRepartitionUnfinished, exp_alerts: [] }
-      - eval_time: 3m30s
+      - { eval_time: 1m, alertname: RingleaderRepartitionUnfinished, exp_alerts: [] }
+      - eval_time: 1m45s
         alertname: RingleaderRepartitionUnfinished
         exp_alerts:
           - exp_labels: { severity: critical, job: left }

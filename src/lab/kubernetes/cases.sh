@@ -96,12 +96,12 @@ if [[ $KUBELETS == real ]]; then
     # shellcheck source=src/lab/kubernetes/real/cases.sh
     source "$here/real/cases.sh"
     sizes=,resources.requests.cpu=100m,resources.limits.memory=256Mi # each kubelet offers only the processors of the host
-    cases=(install ask-why deleted-pod pending-pod hung-node power-loss five three slow-load other-user backup restore last-release)
+    cases=(install ask-why deleted-pod pending-pod hung-node power-loss five three more-partitions other-user backup restore last-release)
 else
     # shellcheck source=src/lab/kubernetes/kubectl.sh
     source "$here/kubectl.sh"
     sizes=
-    cases=(install every-value ask-why drain pending-pod same refusals more-partitions slow-load interrupted-repartition five machine-dies
+    cases=(install every-value ask-why drain pending-pod same refusals more-partitions interrupted-repartition five machine-dies
         three rollback rollback-down second-thoughts setting broken-rollout restart-in-stuck-rollout larger-disks new-user other-user
         change-while-down old-image lost-disk backup restore reinstall large-values two-in-one-zone cancel all-in-one-zone ipv6 ipv6-first
         dependency last-release last-dependency lost-in-repartition lost-majority plain-install plain-five plain-three
@@ -163,27 +163,13 @@ case_refusals() {
     settle
     [[ $(identity) == "$before" ]]
 }
-case_more_partitions() {
+case_more_partitions() { # like most cases, this case allows the application no error
     before=$(of_pods metadata.uid)
     deliver partitions=32,allowOutage=true --wait
     echo partitions=32 >>values
-    end_of_outage
     ring | grep '^partitions = 32'
     [[ $(of_pods metadata.uid) == "$before" ]]
     is_refused partitions=16,allowOutage=true 'can only be multiplied'
-}
-case_slow_load() { # the disk of one node needs longer for the load than the liveness probe would wait
-    before=$(node_restarts)
-    strace --follow-forks --attach "$(pid_of db.cache-0)" --trace-path /var/lib/ringleader/data/lock --trace openat \
-        --signal none --inject openat:delay_enter=80s:when=1 &>"$LOGS/strace" &
-    within 30 grep attached "$LOGS/strace"
-    deliver partitions=64,allowOutage=true --wait
-    echo partitions=64 >>values
-    [[ $(node_restarts) == "$before" ]] || { echo "A node was killed. The restarts were $before, and are $(node_restarts)." && return 1; }
-    kill $!
-    grep DELAYED "$LOGS/strace"
-    end_of_outage
-    ring | grep '^partitions = 64'
 }
 case_interrupted_repartition() { # the controller and a node die in the outage, and the next values have a mistake
     echo settings.cluster.partition_keys=true >>values

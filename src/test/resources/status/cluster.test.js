@@ -228,7 +228,7 @@ test('full disks refuse writes only if they leave no quorum', () => {
 test('a repartition refuses reads and writes', () => {
   const page = threeNodes();
   page.states.get(1).closedPartitions = 2;
-  assert.equal(page.run().banner(), 'bad: Reads and writes are refused until the repartition ends');
+  assert.equal(page.run().banner(), 'bad: A repartition has closed the partitions. If this lasts, repeat its command');
 });
 
 // ---- cards

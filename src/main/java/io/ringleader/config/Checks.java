@@ -173,7 +173,7 @@ final class Checks {
                     "cluster.partitions",
                     "There are " + count + " nodes and fewer partitions (" + config.partitions()
                             + "): some nodes lead no partition.",
-                    "Choose at least four partitions for each node. Raising the number later causes an outage.");
+                    "Choose at least four partitions for each node.");
         }
     }
 

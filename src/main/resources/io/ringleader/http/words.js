@@ -50,7 +50,7 @@ function outageOf(cluster, all) {
 function refusalOf(cluster, all) {
   const states = cluster.ids().filter((id) => cluster.isUp(id)).map((id) => cluster.nodes.get(id).state);
   if (states.some((state) => state?.closedPartitions > 0)) {
-    return 'Reads and writes are refused until the repartition ends';
+    return 'A repartition has closed the partitions. If this lasts, repeat its command';
   }
   const blocked = states.some((state) => state?.disk.full) ? all.filter((partition) => cluster.blockingDisks(partition).length > 0) : [];
   if (blocked.length > 0) {

@@ -43,7 +43,7 @@ record NextStep(Wanted wanted, Observed seen) {
     }
 
     /**
-     * A begun repartition comes first, even if the values are now wrong, because only its end ends the outage. The file changes
+     * A begun repartition comes first, even if the values are now wrong, because the partitions stay closed until its end. The file changes
      * last. Suppose a node is down while its peers switch: it could not start with the new file.
      */
     private Optional<Action> finishRepartition(NodeFile file, RingRecord ring) {
