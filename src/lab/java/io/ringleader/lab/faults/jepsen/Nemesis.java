@@ -51,7 +51,9 @@ record Nemesis(String name, int nodes, int replicas, Set<Feature> features, Plan
 
         /** Whether replicas must move after the attack. */
         boolean moves() {
-            return repartitions() || faults.stream().anyMatch(fault -> fault instanceof Fault.Reshaped || fault instanceof Fault.Emptied);
+            return repartitions()
+                    || faults.stream()
+                            .anyMatch(fault -> fault instanceof Fault.Reshaped || fault instanceof Fault.Emptied);
         }
 
         boolean repartitions() {
@@ -85,7 +87,8 @@ record Nemesis(String name, int nodes, int replicas, Set<Feature> features, Plan
             } else if (fault instanceof Fault.Emptied emptied) {
                 return "empty node " + emptied.node();
             } else if (fault instanceof Fault.Repartitioned repartition) {
-                return "repartition until " + repartition.line() + (repartition.killsCommand() ? ", kill the command" : "");
+                return "repartition until " + repartition.line()
+                        + (repartition.killsCommand() ? ", kill the command" : "");
             } else if (fault instanceof Fault.Reshaped ring) {
                 return ring.replicas() + " replicas on nodes "
                         + ring.nodes().stream().sorted().toList()

@@ -13,10 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The configuration files of a {@link NamespaceCluster}, and the commands {@code ringleader apply} and {@code repartition}, which
@@ -153,7 +153,8 @@ final class RingFiles implements AutoCloseable {
         });
         change = null;
         for (String name : List.of("cluster.partitions", "ring.version", "ring.first_partitions")) {
-            Matcher value = Pattern.compile(" " + name.substring(name.indexOf('.') + 1) + " = (\\d+)").matcher(said());
+            Matcher value = Pattern.compile(" " + name.substring(name.indexOf('.') + 1) + " = (\\d+)")
+                    .matcher(said());
             if (!value.find()) {
                 throw new IOException("The command has not printed " + name + ": " + said());
             }
