@@ -20,9 +20,6 @@ final class EarlyElection {
     /** When the process of a leader has ended, each voter campaigns this much later than the voter before it. */
     private static final long TURN_NANOS = 20 * Clock.NANOS_PER_MILLI;
 
-    /** The turns are longer after a repartition, because the nodes do not start at the same moment. */
-    private static final long FIRST_TURN_NANOS = 100 * Clock.NANOS_PER_MILLI;
-
     private final PartitionGroup group;
     private final Raft raft;
     private final HealthReports health;
@@ -66,15 +63,6 @@ final class EarlyElection {
 
     void campaignAtOnce(long nowNanos) {
         raft.leaderEnded(0, nowNanos);
-    }
-
-    /**
-     * Called at the start of a partition that a repartition has made. It has never had a leader, so nobody need wait for one.
-     *
-     * @param turn how many voters go first
-     */
-    void onNewPartition(int turn, long nowNanos) {
-        raft.leaderEnded(FIRST_TURN_NANOS * turn, nowNanos);
     }
 
     private void campaignInTurn(long nowNanos) {
