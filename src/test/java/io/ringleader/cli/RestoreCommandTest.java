@@ -3,6 +3,7 @@ package io.ringleader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.backup.BackupWriter;
+import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.cli.client.ScriptedServer;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,12 +26,12 @@ class RestoreCommandTest extends CommandHarness {
             writer.begin("shop", 0);
             writer.end();
         }
-        try (ScriptedServer node = new ScriptedServer(request -> switch (request) {
+        try (ScriptedServer node = new ScriptedServer(ReportDraft.completing(request -> switch (request) {
             case "stats settings" ->
                 "STAT cluster_version 15\r\nSTAT cluster_name " + clusterOfNode + "\r\nSTAT node_id 1\r\nEND";
             case "stats" -> "STAT curr_items 7\r\nEND";
             default -> "END";
-        })) {
+        }))) {
             Path file = Files.writeString(directory.resolve("new.toml"), ScriptedServer.configOf("new", node));
             assertThat(run("restore", backup.toString(), "--config", file.toString()))
                     .isEqualTo(1);

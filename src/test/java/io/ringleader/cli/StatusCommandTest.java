@@ -2,6 +2,7 @@ package io.ringleader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.cli.client.ScriptedServer;
 import io.ringleader.config.ConfigFile;
 import java.nio.file.Files;
@@ -23,20 +24,20 @@ class StatusCommandTest extends CommandHarness {
     private volatile byte[] ring;
 
     private UnaryOperator<String> node(int id) {
-        return request -> switch (request) {
+        return ReportDraft.completing(request -> switch (request) {
             case "stats settings" -> "STAT cluster_version 15\r\nSTAT node_id " + id + "\r\nSTAT partitions 1\r\nEND";
             case "stats ring" -> "STAT record " + Base64.getEncoder().encodeToString(ring) + "\r\nEND";
             default -> "END";
-        };
+        });
     }
 
     /** The node reports that it leads the only partition once it has been asked {@code leaderlessRounds} times. */
     private UnaryOperator<String> replica(int id, String standing, int leaderlessRounds) {
         AtomicInteger rounds = new AtomicInteger();
-        return request -> request.equals("stats raft")
+        return ReportDraft.completing(request -> request.equals("stats raft")
                 ? "STAT 0:role " + (rounds.getAndIncrement() < leaderlessRounds ? "follower" : "leader")
                         + "\r\nSTAT 0:standing " + standing + "\r\nEND"
-                : node(id).apply(request);
+                : node(id).apply(request));
     }
 
     private int status(int timeoutMillis, UnaryOperator<String> first, UnaryOperator<String> second) throws Exception {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.JavaCommand;
+import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.cli.client.ScriptedServer;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.RingRecord;
@@ -33,7 +34,7 @@ class WhereCommandTest extends CommandHarness {
 
     @BeforeEach
     void start() throws Exception {
-        node = new ScriptedServer(this::answer);
+        node = new ScriptedServer(ReportDraft.completing(this::answer));
         file = Files.createDirectory(directory.resolve("data")).resolve("cluster.toml");
         Files.writeString(file, ScriptedServer.configOf("shop", node));
         ring = ConfigFile.load(file).ringRecord();

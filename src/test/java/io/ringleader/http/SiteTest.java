@@ -3,6 +3,7 @@ package io.ringleader.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.status.ReplicaReport.Standing;
 import org.junit.jupiter.api.Test;
 
 class SiteTest {
@@ -54,9 +55,18 @@ class SiteTest {
                 .startsWith("this node is being filled: its replicas of partitions [0, 1, 2, 3] do not vote yet");
         cluster.runUntil(() -> cluster.facts(3).filling().isEmpty(), 60_000, "node 3 is caught up");
         assertThat(cluster.facts(3).replicas())
-                .allMatch(replica -> replica.standing().equals("voter") && replica.caughtUp());
+                .allMatch(replica -> replica.standing() == Standing.VOTER && replica.caughtUp());
         cluster.runMillis(100); // the node remembers its state for a moment
         assertThat(cluster.get(3, "/caughtupz", 200)).isEqualTo("caught up\n");
+    }
+
+    @Test
+    void jsonShowsTheStateOfAReplicaInLowerCase() {
+        cluster.runMillis(2_000);
+        assertThat(cluster.get(cluster.facts(1).replicas().get(0).leader(), "/status.json", 200))
+                .contains(
+                        "\"role\":\"leader\",\"standing\":\"voter\",\"caughtUp\":true,\"quiet\":false,",
+                        "\"sync\":\"replicate\"}");
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ringleader.cli.admin;
 
+import io.ringleader.node.status.ReplicaReport;
 import java.util.List;
 import java.util.Optional;
 
@@ -70,7 +71,7 @@ public record ClusterFacts(
 
     /**
      * @param lag how many entries of the leader's log the follower has not acknowledged
-     * @param sync how the leader brings the follower up to date: {@code replicate}, {@code probe} or {@code snapshot}
+     * @param sync how the leader brings the follower up to date
      */
-    record Follower(int node, boolean up, long lag, String sync) {}
+    record Follower(int node, boolean up, long lag, ReplicaReport.Sync sync) {}
 }

@@ -9,6 +9,8 @@ import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.cli.common.Manual;
 import io.ringleader.cli.common.TextTable;
 import io.ringleader.config.RingRecord;
+import io.ringleader.node.status.ReplicaReport;
+import io.ringleader.node.status.ReplicaReport.Sync;
 import io.ringleader.ring.Ring;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -81,7 +83,7 @@ public final class ClusterReport {
         replicas = inForce.map(record -> record.ring().replicas(0).size()).orElse(0);
         int count = nodes.stream()
                 .filter(NodeReport::isUp)
-                .mapToInt(node -> Integer.parseInt(node.settings().getOrDefault("partitions", "0")))
+                .mapToInt(node -> node.settings().partitions())
                 .max()
                 .orElse(file.map(RingRecord::partitions).orElse(0));
         Leaders leaders = new Leaders(nodes);
@@ -99,12 +101,13 @@ public final class ClusterReport {
             return new Partition(number, found.node(), found.exists(), false, found.term(), 0, 0, 0, 0, "", List.of());
         }
         NodeReport leader = found.report().get();
-        List<Follower> followers = leader.followers(number).stream()
-                .map(id -> new Follower(
-                        id,
-                        nodes.stream().noneMatch(node -> node.id() == id && !node.isUp()),
-                        leader.number(number, "lag_" + id, 0),
-                        leader.text(number, "sync_" + id)))
+        ReplicaReport replica = leader.replicas().get(number);
+        List<Follower> followers = replica.followers().stream()
+                .map(each -> new Follower(
+                        each.node(),
+                        nodes.stream().noneMatch(node -> node.id() == each.node() && !node.isUp()),
+                        each.lag(),
+                        each.sync()))
                 .toList();
         return new Partition(
                 number,
@@ -112,11 +115,11 @@ public final class ClusterReport {
                 isWritable(leader, followers),
                 isWhole(number, leader, followers),
                 found.term(),
-                leader.number(number, "last_index", 0),
-                leader.number(number, "commit_index", 0),
-                leader.number(number, "applied_index", 0),
-                leader.number(number, "election_millis", 0),
-                leader.text(number, "election_reason"),
+                replica.lastIndex(),
+                replica.commitIndex(),
+                replica.appliedIndex(),
+                replica.electionMillis(),
+                replica.electionReason(),
                 followers);
     }
 
@@ -140,7 +143,7 @@ public final class ClusterReport {
     private boolean isWhole(int partition, NodeReport leader, List<Follower> followers) {
         List<Integer> ids = leader.followers(partition);
         return followers.size() + 1 >= replicas // after a recovery, the leader has no followers at all
-                && followers.stream().allMatch(each -> each.sync().equals("replicate"))
+                && followers.stream().allMatch(each -> each.sync() == Sync.REPLICATE)
                 && nodes.stream()
                         .filter(node -> node.hasReplica(partition) || ids.contains(node.id()))
                         .allMatch(node -> poll.isInStep(node, partition));
@@ -174,9 +177,7 @@ public final class ClusterReport {
 
     /** Whether a node reports that the replicas of the partition have different data. */
     private boolean differs(Partition partition) {
-        return nodes.stream()
-                .anyMatch(node ->
-                        node.text(partition.partition(), "states_differ").equals("true"));
+        return nodes.stream().anyMatch(node -> node.hasReplica(partition.partition(), ReplicaReport::statesDiffer));
     }
 
     /**
@@ -192,7 +193,7 @@ public final class ClusterReport {
                 && partitions.stream().allMatch(partition -> partition.writable() && !differs(partition))
                 && nodes.stream()
                         .allMatch(node -> node.isUp()
-                                && !node.sendsClientsAway()
+                                && !node.general().sendsClientsAway()
                                 && node.diskTrouble().isEmpty());
     }
 
@@ -237,9 +238,11 @@ public final class ClusterReport {
                         state(node),
                         node.replicas().size(),
                         clusters.isUndecided() ? clusters.ledBy(node) : leads(node),
-                        node.version(),
-                        node.commit(),
-                        Optional.of(node).filter(NodeReport::isUp).map(NodeReport::proxies)))
+                        node.settings().release(),
+                        node.settings().commit(),
+                        Optional.of(node)
+                                .filter(NodeReport::isUp)
+                                .map(up -> up.general().proxies())))
                 .toList();
     }
 
@@ -317,9 +320,8 @@ public final class ClusterReport {
         }
         if (!moving.isEmpty()) {
             long learners = nodes.stream()
-                    .flatMap(node -> node.raft().entrySet().stream())
-                    .filter(stat -> stat.getKey().endsWith(":standing")
-                            && stat.getValue().equals("learner"))
+                    .flatMap(node -> node.replicas().values().stream())
+                    .filter(ReplicaReport::isLearner)
                     .count();
             out.println(moving.size() + " of " + partitions.size() + " partitions are on their way to where ring "
                     + ring + " wants them; " + learners + " replicas are being filled");
@@ -344,8 +346,11 @@ public final class ClusterReport {
         largePartition(out);
         damage(out);
         trash(out, NodeReport::keepsFlushed, "the items from before a flush_all");
-        trash(out, NodeReport::keepsRemoved, "removed or replaced replicas");
-        long trashBytes = nodes.stream().mapToLong(NodeReport::trashBytes).max().orElse(0);
+        trash(out, node -> node.general().trashHasRemoved(), "removed or replaced replicas");
+        long trashBytes = nodes.stream()
+                .mapToLong(node -> node.general().trashBytes())
+                .max()
+                .orElse(0);
         if (trashBytes > 0) {
             out.println("The trash takes up to " + (trashBytes + MIB - 1) / MIB + " MiB on a node");
         }
@@ -364,8 +369,9 @@ public final class ClusterReport {
                 .count();
         int largest =
                 IntStream.range(0, bytes.length).reduce(0, (one, other) -> bytes[other] > bytes[one] ? other : one);
-        boolean fillsANode =
-                nodes.stream().anyMatch(node -> node.hasReplica(largest) && 10 * bytes[largest] > node.memoryBytes());
+        boolean fillsANode = nodes.stream()
+                .anyMatch(node -> node.hasReplica(largest)
+                        && 10 * bytes[largest] > node.settings().memoryBytes());
         if (fillsANode && bytes[largest] * known > 2 * sum) {
             boolean hasPartitionKeys = NodeReport.ringOf(nodes)
                     .filter(RingRecord::hasPartitionKeys)
@@ -378,10 +384,10 @@ public final class ClusterReport {
 
     /** Prints a line and not a column, because programs read the table of nodes. Prints nothing if no node has a proxy. */
     private void proxies(PrintWriter out) {
-        if (nodes.stream().anyMatch(node -> node.proxies() > 0)) {
+        if (nodes.stream().anyMatch(node -> node.general().proxies() > 0)) {
             out.println(nodes.stream()
                     .filter(NodeReport::isUp)
-                    .map(node -> node.proxies() + " at node " + node.id())
+                    .map(node -> node.general().proxies() + " at node " + node.id())
                     .collect(Collectors.joining(", ", "Links of proxies: ", "")));
         }
     }
@@ -404,11 +410,10 @@ public final class ClusterReport {
 
     /** Only voters count, because a learner starts no election, and so never forgets a dead leader. */
     private boolean followsSilentNode(Partition partition) {
-        int number = partition.partition();
         return nodes.stream()
-                .filter(node -> node.number(number, "term", 0) == partition.term()
-                        && node.text(number, "standing").equals("voter"))
-                .map(node -> node.number(number, "leader", 0))
+                .flatMap(node -> node.replica(partition.partition()).stream())
+                .filter(replica -> replica.term() == partition.term() && replica.isVoter())
+                .map(ReplicaReport::leader)
                 .anyMatch(leader -> leader > 0 && nodes.stream().anyMatch(node -> node.id() == leader && !node.isUp()));
     }
 
@@ -429,7 +434,7 @@ public final class ClusterReport {
         for (Partition partition : partitions) {
             List<Integer> assigned = inForce.replicas(partition.partition());
             List<Integer> learners = nodes.stream()
-                    .filter(node -> node.text(partition.partition(), "standing").equals("learner"))
+                    .filter(node -> node.hasReplica(partition.partition(), ReplicaReport::isLearner))
                     .map(NodeReport::id)
                     .filter(assigned::contains)
                     .toList();
@@ -472,9 +477,11 @@ public final class ClusterReport {
 
     private void damage(PrintWriter out) {
         for (NodeReport node : nodes) {
-            node.damage()
-                    .ifPresent(when -> out.println("Node " + node.id() + " found DAMAGED files and set them aside at "
-                            + when + ". Check its disk. " + whatToDoWithDamage()));
+            long millis = node.general().damageMillis();
+            if (millis > 0) {
+                out.println("Node " + node.id() + " found DAMAGED files and set them aside at "
+                        + Instant.ofEpochMilli(millis) + ". Check its disk. " + whatToDoWithDamage());
+            }
         }
     }
 
@@ -519,16 +526,16 @@ public final class ClusterReport {
             return "up, in the cluster with the id " + node.clusterId().get()
                     + node.diskTrouble().map(trouble -> ", but " + trouble).orElse("");
         }
-        if (node.isReplaced()) {
+        if (node.general().isReplaced()) {
             return "up, but another process is node " + node.id() + " now: stop this process";
         }
         if (node.isReverted()) {
             return "up, but reverted: it does not vote until it is filled again";
         }
-        if (node.sendsClientsAway()) {
+        if (node.general().sendsClientsAway()) {
             return "up, but serves no clients: it reaches no partition, or it is stopping";
         }
-        if (node.mayBeStopped()) {
+        if (node.general().mayBeStopped()) {
             return "up, holds nothing and may be stopped";
         }
         return node.diskTrouble().map(trouble -> "up, but " + trouble).orElse("up");
@@ -556,7 +563,9 @@ public final class ClusterReport {
     }
 
     private static String lag(Follower follower) {
-        String how = !follower.up() ? "(down)" : follower.sync().equals("replicate") ? "" : "(" + follower.sync() + ")";
+        String how = !follower.up()
+                ? "(down)"
+                : follower.sync() == Sync.REPLICATE ? "" : "(" + follower.sync().word() + ")";
         return follower.node() + ":" + follower.lag() + how;
     }
 }

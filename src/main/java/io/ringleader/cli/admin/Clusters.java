@@ -96,7 +96,7 @@ final class Clusters {
         return sides.stream()
                 .filter(side -> side.contains(node))
                 .map(Leaders::new)
-                .flatMap(leaders -> node.replicas().stream().map(leaders::of))
+                .flatMap(leaders -> node.replicas().keySet().stream().map(leaders::of))
                 .filter(leader -> leader.node() == node.id())
                 .count();
     }
@@ -138,7 +138,7 @@ final class Clusters {
 
     private static String name(List<NodeReport> side) {
         NodeReport first = side.get(0);
-        return "the cluster " + first.settings().get("cluster_name") + " with the id "
+        return "the cluster " + first.settings().clusterName() + " with the id "
                 + first.clusterId().orElseThrow() + ", at "
                 + side.stream().map(NodeReport::address).collect(Collectors.joining(", "));
     }

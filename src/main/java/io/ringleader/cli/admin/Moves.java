@@ -4,6 +4,7 @@ import io.ringleader.cli.client.Leaders;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RingClient;
 import io.ringleader.config.RingRecord;
+import io.ringleader.node.status.ReplicaReport;
 import io.ringleader.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -39,10 +40,10 @@ public record Moves(int partitions, List<Integer> unsettled, int learners, long 
             Set<Integer> known = new HashSet<>();
             long bytes = 0;
             for (NodeReport node : reports) {
-                String standing = node.text(partition, "standing");
-                if (!standing.isEmpty()) {
-                    (standing.equals("voter") ? voters : others).add(node.id());
-                    bytes = Math.max(bytes, node.number(partition, "bytes", 0));
+                ReplicaReport replica = node.replicas().get(partition);
+                if (replica != null) {
+                    (replica.isVoter() ? voters : others).add(node.id());
+                    bytes = Math.max(bytes, replica.bytes());
                 }
             }
             Optional<NodeReport> leader = leaders.of(partition).report();
@@ -87,7 +88,9 @@ public record Moves(int partitions, List<Integer> unsettled, int learners, long 
         long[] bytes = new long[partitions];
         for (NodeReport node : reports) {
             for (int partition = 0; partition < partitions; partition++) {
-                bytes[partition] = Math.max(bytes[partition], node.number(partition, "bytes", 0));
+                bytes[partition] = Math.max(
+                        bytes[partition],
+                        node.replica(partition).map(ReplicaReport::bytes).orElse(0L));
             }
         }
         return bytes;

@@ -5,6 +5,7 @@ import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.config.RingRecord;
+import io.ringleader.node.status.ReplicaReport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +47,7 @@ final class PartitionReplicas {
         nodes = reports.stream()
                 .map(node ->
                         behind.contains(node) ? down(node, "it has the partitions from before a repartition") : node)
-                .map(node -> node.isReplaced() ? down(node, "another process is this node now") : node)
+                .map(node -> node.general().isReplaced() ? down(node, "another process is this node now") : node)
                 .toList();
         Members.requireOneCluster(nodes);
     }
@@ -89,12 +90,12 @@ final class PartitionReplicas {
             return "down";
         } else if (!node.hasReplica(partition)) {
             return "no replica yet";
-        } else if (node.leads(partition)) {
-            return node.id() == leader ? "leader" : "deposed leader";
-        } else if (node.text(partition, "standing").equals("learner")) {
-            return "learner";
         }
-        return node.text(partition, "role").replace('_', '-');
+        ReplicaReport replica = node.replicas().get(partition);
+        if (replica.leads()) {
+            return node.id() == leader ? "leader" : "deposed leader";
+        }
+        return replica.isLearner() ? "learner" : replica.role().word().replace('_', '-');
     }
 
     /** Returns the addresses of {@code --node} that do not answer, and that the ring does not have. */

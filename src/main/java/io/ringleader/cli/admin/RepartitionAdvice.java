@@ -62,7 +62,7 @@ record RepartitionAdvice(List<NodeReport> nodes) {
                     + " they NEED before-ring-... in their data directories");
         }
         List<Integer> ids = nodes.stream()
-                .filter(node -> node.general("old_ring_directories", 0) > 0)
+                .filter(node -> node.general().hasOldRings())
                 .map(NodeReport::id)
                 .toList();
         return ids.isEmpty() || RepartitionState.unfinished(nodes).isPresent()

@@ -2,8 +2,10 @@ package io.ringleader.cli.backup;
 
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.config.RingRecord;
+import io.ringleader.node.status.ReplicaReport;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /** What the nodes say about their replicas, before a backup, or after a {@link MemoryBackup} has copied them. */
@@ -16,17 +18,14 @@ record ReplicaReports(RingRecord ring, List<NodeReport> nodes) {
     }
 
     boolean areFilesGone() {
-        return nodes.stream().anyMatch(NodeReport::areFilesGone);
+        return nodes.stream().anyMatch(node -> node.general().areFilesGone());
     }
 
     /** Returns whether each process that has sent an earlier report still answers. */
     boolean hasAllProcessesOf(ReplicaReports earlier) {
         return earlier.nodes.stream()
                 .filter(NodeReport::isUp)
-                .allMatch(old -> nodes.stream()
-                        .anyMatch(node -> node.isUp()
-                                && node.id() == old.id()
-                                && node.processId().equals(old.processId())));
+                .allMatch(old -> nodes.stream().anyMatch(node -> node.id() == old.id() && node.isOfSameProcess(old)));
     }
 
     boolean doAllAnswer() {
@@ -54,13 +53,14 @@ record ReplicaReports(RingRecord ring, List<NodeReport> nodes) {
     /** Returns the nodes that have a state of the partition, the most up-to-date first. */
     List<NodeReport> sources(int partition) {
         return nodes.stream()
-                .filter(node -> node.number(partition, "applied_index", 0) > 0)
-                .sorted(Comparator.comparingLong(node -> -node.number(partition, "applied_index", 0)))
+                .filter(node -> node.hasReplica(partition, replica -> replica.appliedIndex() > 0))
+                .sorted(Comparator.comparingLong(
+                        node -> -node.replicas().get(partition).appliedIndex()))
                 .toList();
     }
 
     long appliedIndex(int partition) {
-        return highest(partition, "applied_index");
+        return highest(partition, ReplicaReport::appliedIndex);
     }
 
     /**
@@ -68,22 +68,20 @@ record ReplicaReports(RingRecord ring, List<NodeReport> nodes) {
      * entry of a log counts, unless the newest leader or all replicas have caught up.
      */
     long acknowledgedIndex(int partition) {
-        List<NodeReport> caughtUp = nodes.stream()
-                .filter(node -> node.text(partition, "caught_up").equals("true"))
-                .toList();
-        long replicas =
-                nodes.stream().filter(node -> node.hasReplica(partition)).count();
-        long term = highest(partition, "term");
-        boolean isCommitKnown = caughtUp.size() >= Math.max(replicas, replicaCount())
-                || caughtUp.stream()
-                        .anyMatch(node -> node.leads(partition) && node.number(partition, "term", 0) == term);
-        return highest(partition, isCommitKnown ? "commit_index" : "last_index");
+        List<ReplicaReport> replicas = replicas(partition);
+        List<ReplicaReport> caughtUp =
+                replicas.stream().filter(ReplicaReport::isCaughtUp).toList();
+        long term = highest(partition, ReplicaReport::term);
+        boolean isCommitKnown = caughtUp.size() >= Math.max(replicas.size(), replicaCount())
+                || caughtUp.stream().anyMatch(replica -> replica.leads() && replica.term() == term);
+        return highest(partition, isCommitKnown ? ReplicaReport::commitIndex : ReplicaReport::lastIndex);
     }
 
-    private long highest(int partition, String name) {
-        return nodes.stream()
-                .mapToLong(node -> node.number(partition, name, 0))
-                .max()
-                .orElse(0);
+    private long highest(int partition, ToLongFunction<ReplicaReport> number) {
+        return replicas(partition).stream().mapToLong(number).max().orElse(0);
+    }
+
+    private List<ReplicaReport> replicas(int partition) {
+        return nodes.stream().flatMap(node -> node.replica(partition).stream()).toList();
     }
 }

@@ -171,8 +171,8 @@ public final class Restoration {
     private List<NodeReport> reports() {
         List<NodeReport> reports = ask(nodes);
         for (NodeReport report : reports) {
-            String found = report.settings().getOrDefault("cluster_name", name);
-            if (!found.equals(name)) {
+            String found = report.settings().clusterName();
+            if (report.isUp() && !found.equals(name)) {
                 throw new CommandFailedException("the node at " + report.address() + " belongs to the cluster "
                         + found + ", but " + origin + " describes the cluster " + name
                         + ". Correct the addresses in this file.");
@@ -189,16 +189,11 @@ public final class Restoration {
             throw new CommandFailedException("no node of " + origin + " serves. Start the new cluster first.");
         }
         footprint.requireRoom(reports);
-        if (reports.stream()
-                .map(NodeReport::settings)
-                .anyMatch(settings -> "no".equals(settings.get("flush_enabled"))
-                        || "yes".equals(settings.get("flush_only_caches")))) {
+        if (reports.stream().anyMatch(report -> report.settings().limitsFlushAll())) {
             flush = "\"backup flush\"";
         }
         for (NodeReport report : reports) {
-            if (!keepsExisting
-                    && report.isUp()
-                    && !report.general().getOrDefault("curr_items", "0").equals("0")) {
+            if (!keepsExisting && report.general().items() != 0) {
                 throw new CommandFailedException("node " + report.id()
                         + " has items already, and a restore would mix them with those of the backup. If another restore"
                         + " is running, wait for its end. To store only the items that the cluster lacks, add"

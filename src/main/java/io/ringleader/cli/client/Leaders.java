@@ -1,6 +1,7 @@
 package io.ringleader.cli.client;
 
 import io.ringleader.config.RingRecord;
+import io.ringleader.node.status.ReplicaReport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -38,16 +39,15 @@ public final class Leaders {
                 .collect(Collectors.toSet());
         List<NodeReport> behind = RepartitionState.nodesBehind(reports);
         current = reports.stream()
-                .filter(node -> !node.isReplaced() && !behind.contains(node))
+                .filter(node -> !node.general().isReplaced() && !behind.contains(node))
                 .toList();
     }
 
     public Leader of(int partition) {
         // A reverted replica that was the only voter may have elected itself in any term.
         List<Replica> replicas = current.stream()
-                .filter(node -> node.hasReplica(partition)
-                        && node.text(partition, "reverted").isEmpty())
-                .map(node -> new Replica(node, partition))
+                .filter(node -> node.hasReplica(partition, replica -> !replica.isReverted()))
+                .map(node -> new Replica(node, node.replicas().get(partition)))
                 .toList();
         long term = replicas.stream().mapToLong(Replica::term).max().orElse(0);
         return replicas.stream()
@@ -61,7 +61,8 @@ public final class Leaders {
                         witness.leader(),
                         witness.term(),
                         Optional.of(witness.node()).filter(node -> witness.leads()),
-                        replicas.stream().anyMatch(replica -> replica.agreesWith(witness) && replica.isCaughtUp())))
+                        replicas.stream()
+                                .anyMatch(replica -> replica.agreesWith(witness) && replica.report.isCaughtUp())))
                 .orElse(new Leader(0, term, Optional.empty(), false));
     }
 
@@ -76,37 +77,26 @@ public final class Leaders {
     /** Suppose node 3 raises its term, and is cut off before it asks for votes. Then nodes 1 and 2 go on in their term. */
     private static boolean hasQuorum(Replica leader, List<Replica> replicas) {
         long votes = replicas.stream()
-                .filter(replica -> replica.isVoter() && replica.agreesWith(leader))
+                .filter(replica -> replica.report.isVoter() && replica.agreesWith(leader))
                 .count();
-        return 2 * votes
-                > Math.max(
-                        replicas.size(),
-                        leader.node().followers(leader.partition()).size() + 1);
+        return 2 * votes > Math.max(replicas.size(), leader.report.followers().size() + 1);
     }
 
-    private record Replica(NodeReport node, int partition) {
+    private record Replica(NodeReport node, ReplicaReport report) {
         long term() {
-            return node.number(partition, "term", 0);
+            return report.term();
         }
 
         boolean leads() {
-            return node.leads(partition);
+            return report.leads();
         }
 
         int leader() {
-            return leads() ? node.id() : (int) node.number(partition, "leader", 0);
+            return leads() ? node.id() : report.leader();
         }
 
         boolean agreesWith(Replica other) {
             return term() == other.term() && leader() == other.leader();
-        }
-
-        boolean isVoter() {
-            return node.text(partition, "standing").equals("voter");
-        }
-
-        boolean isCaughtUp() {
-            return node.text(partition, "caught_up").equals("true");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ringleader.cli.client;
 
+import io.ringleader.node.status.ReplicaReport;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,9 +19,8 @@ public final class NodePoll {
         static final Comparator<Goal> BY_LEADER =
                 Comparator.comparingLong(Goal::term).thenComparing(Goal::isOfLeader);
 
-        static Goal of(NodeReport node, int partition) {
-            return new Goal(
-                    node.number(partition, "term", 0), node.leads(partition), node.number(partition, "last_index", 0));
+        static Goal of(ReplicaReport replica) {
+            return new Goal(replica.term(), replica.leads(), replica.lastIndex());
         }
     }
 
@@ -51,10 +51,10 @@ public final class NodePoll {
         Comparator<Goal> order = Goal.BY_LEADER.thenComparingLong(Goal::index);
         Map<Integer, Goal> newest = new HashMap<>();
         for (NodeReport node : nodes) {
-            for (int partition : node.replicas()) {
+            for (ReplicaReport replica : node.replicas().values()) {
                 newest.merge(
-                        partition,
-                        Goal.of(node, partition),
+                        replica.partition(),
+                        Goal.of(replica),
                         (one, other) -> order.compare(other, one) > 0 ? other : one);
             }
         }
@@ -69,8 +69,8 @@ public final class NodePoll {
     public boolean isInStep(NodeReport node, int partition) {
         Goal goal = goals.get(partition);
         return votes(node, partition)
-                && node.number(partition, "term", 0) == goal.term
-                && node.number(partition, "applied_index", 0) >= goal.index;
+                && node.hasReplica(
+                        partition, replica -> replica.term() == goal.term && replica.appliedIndex() >= goal.index);
     }
 
     /**
@@ -93,6 +93,6 @@ public final class NodePoll {
     }
 
     private static boolean votes(NodeReport node, int partition) {
-        return node.hasReplica(partition) && !node.text(partition, "standing").equals("learner");
+        return node.hasReplica(partition, replica -> !replica.isLearner());
     }
 }

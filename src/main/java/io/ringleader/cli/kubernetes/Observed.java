@@ -81,7 +81,7 @@ record Observed(StatefulSet set, Optional<NodeFile> file, List<Pod> pods, NodePo
 
     boolean serves(int node) {
         return answer(node)
-                .filter(report -> report.ring().isPresent() && !report.sendsClientsAway())
+                .filter(report -> report.ring().isPresent() && !report.general().sendsClientsAway())
                 .isPresent();
     }
 

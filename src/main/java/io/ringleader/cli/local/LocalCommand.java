@@ -184,7 +184,7 @@ public final class LocalCommand implements Callable<Integer> {
         return led >= (running.size() < nodes.size() ? 1 : partitions)
                 && reports.stream()
                         .allMatch(report -> report.isUp()
-                                && (!report.sendsClientsAway()
+                                && (!report.general().sendsClientsAway()
                                         || IntStream.range(0, partitions).noneMatch(report::hasReplica)));
     }
 }

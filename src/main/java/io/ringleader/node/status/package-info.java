@@ -4,7 +4,7 @@
  * <p>Read {@code NodeFacts} and {@code ReplicaFacts} first, which hold the facts. {@code Inspection} collects the facts
  * from the {@code NodeParts}, with the help of {@code DiskWatch} and {@code MemoryTable}. Then read {@code Statistics},
  * which answers {@code stats}. It leaves some replies to {@code ItemStatistics}, {@code SettingsStatistics},
- * {@code RaftStatistics} and {@code RecoveryStatistics}.
+ * {@code ReplicaReport} and {@code RecoveryReport}. The tools parse the last two with a {@code StatsReply}.
  *
  * <p>Only the client loop uses the classes of this package, unless a comment names another loop.
  */

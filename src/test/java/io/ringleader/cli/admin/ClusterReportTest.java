@@ -3,10 +3,12 @@ package io.ringleader.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
 import io.ringleader.http.Json;
 import io.ringleader.lab.sim.ClusterOptions;
+import io.ringleader.node.status.ReplicaReport.Sync;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -18,43 +20,44 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the report about a cluster of three nodes with one partition. Often, only some of the nodes have answered. */
 class ClusterReportTest {
-    private final NodeReport second = node(2, "follower", 1, 7);
-    private final NodeReport third = node(3, "follower", 1, 7);
+    private final ReportDraft second = node(2, "follower", 1, 7);
+    private final ReportDraft third = node(3, "follower", 1, 7);
 
-    private static NodeReport node(int id, String role, int leader, int term) {
+    private static ReportDraft node(int id, String role, int leader, int term) {
         Map<String, String> raft = new TreeMap<>();
         raft.put("0:role", role);
         raft.put("0:standing", "voter");
         raft.put("0:leader", Integer.toString(leader));
         raft.put("0:term", Integer.toString(term));
-        return new NodeReport(
-                id, "node-" + id, Optional.empty(), Map.of("partitions", "1"), raft, Map.of(), Optional.empty());
+        return new ReportDraft(id, "node-" + id)
+                .with("stats settings", Map.of("partitions", "1"))
+                .with("stats raft", raft);
     }
 
-    private static NodeReport with(NodeReport node, Map<String, String> general) {
-        return new NodeReport(
-                node.id(), node.address(), node.problem(), node.settings(), node.raft(), general, node.ring());
+    private static ReportDraft with(ReportDraft node, Map<String, String> general) {
+        return node.copy().with("stats", general);
     }
 
-    private static NodeReport leaderOfThree() {
-        NodeReport leader = node(1, "leader", 1, 7);
+    private static ReportDraft leaderOfThree() {
+        ReportDraft leader = node(1, "leader", 1, 7);
         leader.raft().putAll(Map.of("0:lag_2", "0", "0:sync_2", "replicate", "0:lag_3", "0", "0:sync_3", "replicate"));
         return leader;
     }
 
-    private static String print(NodeReport... nodes) {
+    private static String print(ReportDraft... nodes) {
         StringWriter text = new StringWriter();
-        new ClusterReport(List.of(nodes), Optional.empty()).print(new PrintWriter(text), Optional.empty(), "shop.toml");
+        new ClusterReport(ReportDraft.parseAll(nodes), Optional.empty())
+                .print(new PrintWriter(text), Optional.empty(), "shop.toml");
         return text.toString();
     }
 
-    private static boolean isWell(NodeReport... nodes) {
-        return new ClusterReport(List.of(nodes), Optional.empty()).isWell();
+    private static boolean isWell(ReportDraft... nodes) {
+        return new ClusterReport(ReportDraft.parseAll(nodes), Optional.empty()).isWell();
     }
 
     @Test
     void followersReportALeaderThatWasNotAsked() {
-        NodeReport follower = node(1, "follower", 2, 7);
+        ReportDraft follower = node(1, "follower", 2, 7);
 
         assertThat(isWell(follower)).isTrue();
         assertThat(print(follower))
@@ -64,7 +67,7 @@ class ClusterReportTest {
 
     @Test
     void withoutAnswersPartitionsAreNotReported() {
-        assertThat(print(NodeReport.silent(0, "127.0.0.1:12211", "it closed the connection")))
+        assertThat(print(ReportDraft.silent(0, "127.0.0.1:12211", "it closed the connection")))
                 .startsWith("None of these nodes answers. Check that these are the addresses for clients.\n")
                 .contains("it closed the connection")
                 .doesNotContain("partition");
@@ -72,12 +75,12 @@ class ClusterReportTest {
 
     @Test
     void aNodeWithDamagedFilesIsNamedUntilTheyAreDeleted() {
-        NodeReport damaged = with(second, Map.of("damage_set_aside_millis", "1000"));
+        ReportDraft damaged = with(second, Map.of("damage_set_aside_millis", "1000"));
         String found = "Node 2 found DAMAGED files and set them aside at 1970-01-01T00:00:01Z. Check its disk. ";
 
         assertThat(print(leaderOfThree(), damaged, third))
                 .contains(found + "The other nodes have copied the data back: delete");
-        NodeReport filling = leaderOfThree();
+        ReportDraft filling = leaderOfThree();
         filling.raft().put("0:sync_2", "snapshot");
         assertThat(print(filling, damaged, third)).contains(found + "The other nodes copy the data back. Keep the");
         assertThat(print(leaderOfThree(), second, third)).doesNotContain("DAMAGED");
@@ -85,14 +88,14 @@ class ClusterReportTest {
 
     @Test
     void damagedFilesAreKeptWhileALeaderHasNotReportedItsReplicas() {
-        NodeReport damaged = with(second, Map.of("damage_set_aside_millis", "1000"));
+        ReportDraft damaged = with(second, Map.of("damage_set_aside_millis", "1000"));
 
         assertThat(print(damaged)).contains("Keep the directory damaged-... in its data directory until all");
     }
 
     @Test
     void damagedFilesAreKeptIfAPartitionHasNoLeader() {
-        NodeReport damaged = with(node(2, "follower", 0, 7), Map.of("damage_set_aside_millis", "1000"));
+        ReportDraft damaged = with(node(2, "follower", 0, 7), Map.of("damage_set_aside_millis", "1000"));
 
         assertThat(print(damaged, node(3, "follower", 0, 7)))
                 .contains("Partitions without a leader cannot copy their data back. Keep the directory damaged-...");
@@ -101,8 +104,8 @@ class ClusterReportTest {
     /** The leader already sends new entries to the follower, but the follower still lacks older ones. */
     @Test
     void aFollowerIsInStepOnlyWithTheLogOfItsLeader() {
-        NodeReport leader = leaderOfThree();
-        for (NodeReport node : List.of(leader, second, third)) {
+        ReportDraft leader = leaderOfThree();
+        for (ReportDraft node : List.of(leader, second, third)) {
             node.raft().putAll(Map.of("0:last_index", "50000", "0:applied_index", "50000", "0:caught_up", "true"));
         }
         assertThat(print(leader, second, third)).contains("1 of 1 partitions have all replicas in step\n");
@@ -126,11 +129,10 @@ class ClusterReportTest {
     void theCauseAndTheRemedyAreNamedIfAMajorityHasLostItsData() {
         RingRecord ring =
                 new ClusterOptions().changed(options -> options.partitions = 1).ringRecord();
-        NodeReport whole = node(1, "follower", 0, 7);
-        NodeReport withRing = new NodeReport(
-                1, "node-1", whole.problem(), whole.settings(), whole.raft(), Map.of(), Optional.of(ring));
-        NodeReport empty = node(2, "follower", 0, 0);
-        NodeReport reverted = node(3, "follower", 0, 5);
+        ReportDraft whole = node(1, "follower", 0, 7);
+        ReportDraft withRing = whole.with(ring);
+        ReportDraft empty = node(2, "follower", 0, 0);
+        ReportDraft reverted = node(3, "follower", 0, 5);
         empty.raft().put("0:standing", "learner");
         assertThat(print(withRing, empty, reverted)).doesNotContain("NO MAJORITY");
 
@@ -143,14 +145,14 @@ class ClusterReportTest {
 
     @Test
     void theProxiesOfEachRunningNodeAreShown() {
-        NodeReport[] nodes = {
+        ReportDraft[] nodes = {
             with(leaderOfThree(), Map.of("proxies", "2")),
             with(second, Map.of("proxies", "0")),
-            NodeReport.silent(3, "node-3", "Connection refused")
+            ReportDraft.silent(3, "node-3", "Connection refused")
         };
 
         assertThat(print(nodes)).contains("\nLinks of proxies: 2 at node 1, 0 at node 2\n");
-        assertThat(Json.of(new ClusterReport(List.of(nodes), Optional.empty()).facts(Optional.empty())))
+        assertThat(Json.of(new ClusterReport(ReportDraft.parseAll(nodes), Optional.empty()).facts(Optional.empty())))
                 .containsSubsequence("\"proxies\":2}", "\"proxies\":0}", "\"proxies\":null}");
     }
 
@@ -162,17 +164,15 @@ class ClusterReportTest {
 
     @Test
     void programsReceiveTheSameReport() {
-        NodeReport dead = NodeReport.silent(3, "node-3", "Connection refused");
+        ReportDraft dead = ReportDraft.silent(3, "node-3", "Connection refused");
 
-        NodeReport plain = leaderOfThree();
-        Map<String, String> settings = new TreeMap<>(plain.settings());
-        settings.putAll(Map.of("release", "1.2.0", "commit", "1a2b3c4"));
-        NodeReport leader =
-                new NodeReport(1, "node-1", Optional.empty(), settings, plain.raft(), plain.general(), plain.ring());
+        ReportDraft leader = leaderOfThree().with("stats settings", Map.of("release", "1.2.0", "commit", "1a2b3c4"));
 
-        ClusterFacts facts = new ClusterReport(List.of(leader, second, dead), Optional.empty()).facts(Optional.empty());
+        ClusterFacts facts =
+                new ClusterReport(ReportDraft.parseAll(leader, second, dead), Optional.empty()).facts(Optional.empty());
 
         assertThat(facts.well()).isFalse();
+        assertThat(Json.of(facts)).contains("{\"node\":2,\"up\":true,\"lag\":0,\"sync\":\"replicate\"}");
         assertThat(facts.nodes())
                 .containsExactly(
                         new ClusterFacts.Node(1, "node-1", true, "up", 1, 1, "1.2.0", "1a2b3c4", Optional.of(0L)),
@@ -192,8 +192,8 @@ class ClusterReportTest {
                         0,
                         "",
                         List.of(
-                                new ClusterFacts.Follower(2, true, 0, "replicate"),
-                                new ClusterFacts.Follower(3, false, 0, "replicate"))));
+                                new ClusterFacts.Follower(2, true, 0, Sync.REPLICATE),
+                                new ClusterFacts.Follower(3, false, 0, Sync.REPLICATE))));
     }
 
     static List<RingRecord.Member> members(IntStream ids) {
@@ -208,15 +208,8 @@ class ClusterReportTest {
     }
 
     /** The report of a node in a ring of these nodes. */
-    private static NodeReport inRing(NodeReport node, int... ids) {
-        return new NodeReport(
-                node.id(),
-                node.address(),
-                node.problem(),
-                node.settings(),
-                node.raft(),
-                node.general(),
-                Optional.of(ring(8, ids)));
+    private static ReportDraft inRing(ReportDraft node, int... ids) {
+        return node.copy().with(ring(8, ids));
     }
 
     /**
@@ -225,7 +218,7 @@ class ClusterReportTest {
      */
     @Test
     void aRingOfTheFileThatIsNotInForceIsReported() {
-        List<NodeReport> nodes = List.of(inRing(leaderOfThree(), 1, 2, 3), second, third);
+        List<NodeReport> nodes = ReportDraft.parseAll(inRing(leaderOfThree(), 1, 2, 3), second, third);
 
         for (RingRecord good : List.of(ring(8, 1, 2, 3), ring(7, 1, 2, 4))) {
             assertThat(new ClusterReport(nodes, Optional.of(good)).isWell()).isTrue();
@@ -245,7 +238,7 @@ class ClusterReportTest {
 
     @Test
     void aPartitionIsOnItsWayUntilItsVotersAreThoseOfTheRing() {
-        NodeReport fourth = node(4, "follower", 1, 7);
+        ReportDraft fourth = node(4, "follower", 1, 7);
         fourth.raft().put("0:standing", "learner");
 
         assertThat(print(inRing(leaderOfThree(), 1, 2, 3), second, third)).doesNotContain("on their way");
@@ -257,7 +250,7 @@ class ClusterReportTest {
     /** The new configuration file does not name node 4, so the command does not ask it. */
     @Test
     void aPartitionThatARemovedNodeLeadsIsOnItsWay() {
-        NodeReport first = inRing(node(1, "follower", 4, 7), 1, 2, 3);
+        ReportDraft first = inRing(node(1, "follower", 4, 7), 1, 2, 3);
 
         assertThat(print(first, node(2, "follower", 4, 7), node(3, "follower", 4, 7)))
                 .contains("1 of 1 partitions are on their way to where ring 8 wants them;");
@@ -265,14 +258,13 @@ class ClusterReportTest {
 
     @Test
     void aNodeThatHasLeftIsNotMissed() {
-        NodeReport first = inRing(leaderOfThree(), 1, 2, 3);
-        NodeReport left = new NodeReport(
-                4, "node-4", Optional.empty(), Map.of(), Map.of(), Map.of("may_be_stopped", "1"), Optional.empty());
+        ReportDraft first = inRing(leaderOfThree(), 1, 2, 3);
+        ReportDraft left = new ReportDraft(4, "node-4").with("stats", Map.of("may_be_stopped", "1"));
 
         assertThat(print(first, second, third, left)).contains("node-4  up, holds nothing and may be stopped");
-        assertThat(isWell(first, second, third, NodeReport.silent(4, "node-4", "Connection refused")))
+        assertThat(isWell(first, second, third, ReportDraft.silent(4, "node-4", "Connection refused")))
                 .isTrue();
-        assertThat(isWell(first, second, NodeReport.silent(3, "node-3", "Connection refused")))
+        assertThat(isWell(first, second, ReportDraft.silent(3, "node-3", "Connection refused")))
                 .isFalse();
     }
 
@@ -283,8 +275,8 @@ class ClusterReportTest {
 
     @Test
     void aNodeThatSaysItDoesNotLeadIsNotReportedAsLeader() {
-        NodeReport follower = node(1, "follower", 2, 7);
-        NodeReport deposed = node(2, "follower", 0, 7);
+        ReportDraft follower = node(1, "follower", 2, 7);
+        ReportDraft deposed = node(2, "follower", 0, 7);
 
         assertThat(isWell(follower, deposed)).isFalse();
         assertThat(print(follower, deposed)).contains("0 of 1 partitions have a leader; not 0");
@@ -297,7 +289,7 @@ class ClusterReportTest {
 
     @Test
     void aLeaderIsNotHealthyBesideTwoReplicasOfALaterTerm() {
-        NodeReport[] nodes = {leaderOfThree(), node(2, "candidate", 0, 8), node(3, "follower", 0, 8)};
+        ReportDraft[] nodes = {leaderOfThree(), node(2, "candidate", 0, 8), node(3, "follower", 0, 8)};
 
         assertThat(isWell(nodes)).isFalse();
         assertThat(print(nodes)).contains("0 of 1 partitions have a leader");
@@ -312,7 +304,7 @@ class ClusterReportTest {
 
     @Test
     void aRevertedReplicaDoesNotLeadInAnyTerm() {
-        NodeReport reverted = node(3, "leader", 3, 9);
+        ReportDraft reverted = node(3, "leader", 3, 9);
         reverted.raft().put("0:reverted", "true");
 
         assertThat(print(leaderOfThree(), second, reverted)).containsPattern("\n +0 +1 +7 ");
@@ -335,11 +327,11 @@ class ClusterReportTest {
 
     @Test
     void goneFilesAreReportedInsteadOfAFullDisk() {
-        NodeReport bare = with(second, Map.of("files_gone", "1", "disk_full", "1"));
+        ReportDraft bare = with(second, Map.of("files_gone", "1", "disk_full", "1"));
 
         assertThat(isWell(leaderOfThree(), bare, third)).isFalse();
         assertThat(print(leaderOfThree(), bare, third)).contains("ITS FILES ARE GONE");
-        assertThat(print(node(1, "follower", 0, 7), with(node(2, "follower", 0, 7), bare.general())))
+        assertThat(print(node(1, "follower", 0, 7), with(node(2, "follower", 0, 7), bare.fields("stats"))))
                 .contains("ringleader backup --config")
                 .doesNotContain("ringleader recover");
     }
@@ -349,7 +341,7 @@ class ClusterReportTest {
     void aDiskWithRoomIsNotCalledFull() {
         Map<String, String> stuck =
                 Map.of("disk_full", "1", "disk_usable_bytes", "50000000000", "disk_wanted_bytes", "268435456");
-        NodeReport follower = with(second, stuck);
+        ReportDraft follower = with(second, stuck);
 
         assertThat(isWell(leaderOfThree(), follower)).isFalse();
         assertThat(print(leaderOfThree(), follower))
@@ -360,7 +352,7 @@ class ClusterReportTest {
     @Test
     void aNearlyFullDiskIsReported() {
         Map<String, String> little = Map.of("disk_usable_bytes", "50000000", "disk_wanted_bytes", "268435456");
-        NodeReport follower = with(second, little);
+        ReportDraft follower = with(second, little);
 
         assertThat(isWell(leaderOfThree(), follower)).isFalse();
         assertThat(print(leaderOfThree(), follower)).contains("its disk is nearly full: 47 MiB are left");
@@ -368,7 +360,7 @@ class ClusterReportTest {
 
     @Test
     void aNodeThatSendsItsClientsAwayIsReported() {
-        NodeReport cutOff = with(node(3, "pre_candidate", 0, 7), Map.of("accepting_conns", "0"));
+        ReportDraft cutOff = with(node(3, "pre_candidate", 0, 7), Map.of("accepting_conns", "0"));
 
         assertThat(isWell(leaderOfThree(), cutOff)).isFalse();
         assertThat(print(leaderOfThree(), cutOff)).contains("up, but serves no clients");
@@ -384,7 +376,7 @@ class ClusterReportTest {
 
     @Test
     void noRecoveryIsSuggestedWhileTheReplicasFollowALeader() {
-        assertThat(print(NodeReport.silent(1, "node-1", "connection refused"), second, third))
+        assertThat(print(ReportDraft.silent(1, "node-1", "connection refused"), second, third))
                 .contains("follow a leader that does not answer this command")
                 .doesNotContain("recover");
     }
@@ -392,7 +384,7 @@ class ClusterReportTest {
     @Test
     void aRecoveryIsSuggestedIfOnlyALearnerRemembersTheLeader() {
         third.raft().put("0:standing", "learner");
-        assertThat(print(NodeReport.silent(1, "node-1", "connection refused"), third))
+        assertThat(print(ReportDraft.silent(1, "node-1", "connection refused"), third))
                 .contains("ringleader recover");
     }
 
@@ -403,23 +395,13 @@ class ClusterReportTest {
                 .doesNotContain("recover");
     }
 
-    private static NodeReport withRecovery(NodeReport node, String name, String value) {
-        return new NodeReport(
-                node.id(),
-                node.address(),
-                node.problem(),
-                node.settings(),
-                node.raft(),
-                node.general(),
-                node.ring(),
-                node.shared(),
-                node.file(),
-                Map.of(name, value));
+    private static ReportDraft withRecovery(ReportDraft node, String name, String value) {
+        return node.copy().with("stats recovery", Map.of(name, value));
     }
 
     @Test
     void damagedFilesAreKeptAfterARecovery() {
-        NodeReport damaged = with(second, Map.of("damage_set_aside_millis", "1000"));
+        ReportDraft damaged = with(second, Map.of("damage_set_aside_millis", "1000"));
 
         assertThat(print(withRecovery(leaderOfThree(), "in_force", "5000"), damaged, third))
                 .contains("may have the ONLY COPY of some writes")
@@ -428,7 +410,7 @@ class ClusterReportTest {
 
     @Test
     void aFormerMemberIsNamedAndTheClusterIsNotWell() {
-        NodeReport leader = withRecovery(leaderOfThree(), "former_member_2", "old:12211");
+        ReportDraft leader = withRecovery(leaderOfThree(), "former_member_2", "old:12211");
 
         assertThat(print(leader, second, third)).contains("as a second cluster: node 2 at old:12211. Stop them");
         assertThat(isWell(leader, second, third)).isFalse();
@@ -436,14 +418,14 @@ class ClusterReportTest {
 
     @Test
     void movesFromIsSuggestedOnlyIfANodeActsAsACopy() {
-        NodeReport alone = node(1, "follower", 0, 7);
+        ReportDraft alone = node(1, "follower", 0, 7);
 
         assertThat(print(withRecovery(alone, "acts_as_copy", "1"))).contains("ringleader recover", "moves_from");
         assertThat(print(withRecovery(alone, "acts_as_copy", "0"))).doesNotContain("moves_from");
     }
 
     /** Returns a node that leads the first partitions of a cluster with partition keys. */
-    private static NodeReport withSizes(int partitions, long memoryBytes, long... sizes) {
+    private static ReportDraft withSizes(int partitions, long memoryBytes, long... sizes) {
         Map<String, String> raft = new TreeMap<>();
         for (int partition = 0; partition < sizes.length; partition++) {
             raft.put(partition + ":role", "leader");
@@ -451,12 +433,15 @@ class ClusterReportTest {
         }
         RingRecord ring = new RingRecord(1, partitions, 1, 1, 1, members(IntStream.of(1))).withPartitionKeys();
         Map<String, String> settings = Map.of("partitions", "" + partitions, "memory_bytes", "" + memoryBytes);
-        return new NodeReport(1, "node-1", Optional.empty(), settings, raft, Map.of(), Optional.of(ring));
+        return new ReportDraft(1, "node-1")
+                .with("stats settings", settings)
+                .with("stats raft", raft)
+                .with(ring);
     }
 
     @Test
     void aLargePartitionIsNamedButTheClusterIsWell() {
-        NodeReport node = withSizes(4, 699, 10, 10, 70, 10);
+        ReportDraft node = withSizes(4, 699, 10, 10, 70, 10);
         assertThat(print(node)).contains("Partition 2 has 70 % of the data", "keys --by partition-key");
         assertThat(isWell(node)).isTrue();
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.cli.admin.PartitionReplicas.Holder;
-import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
 import java.io.PrintWriter;
@@ -13,7 +13,6 @@ import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -29,21 +28,19 @@ class KeyLocationTest {
         return new RingRecord(1, 1, 3, 16, 1.25, members);
     }
 
-    private NodeReport empty(int id) {
-        Map<String, String> settings = new TreeMap<>(Map.of("process_id", "p" + id));
-        return new NodeReport(
-                id, "n" + id + ":1", Optional.empty(), settings, new TreeMap<>(), Map.of(), Optional.of(ring));
+    private ReportDraft empty(int id) {
+        return new ReportDraft(id, "n" + id + ":1").with(ring);
     }
 
-    private NodeReport node(int id, String role, int leader, int term) {
-        NodeReport node = empty(id);
+    private ReportDraft node(int id, String role, int leader, int term) {
+        ReportDraft node = empty(id);
         node.raft().putAll(Map.of("0:role", role, "0:standing", "voter"));
         node.raft().putAll(Map.of("0:leader", Integer.toString(leader), "0:term", Integer.toString(term)));
         return node;
     }
 
-    private static KeyLocation where(String key, NodeReport... nodes) {
-        return KeyLocation.of(key.getBytes(UTF_8), List.of(nodes));
+    private static KeyLocation where(String key, ReportDraft... nodes) {
+        return KeyLocation.of(key.getBytes(UTF_8), ReportDraft.parseAll(nodes));
     }
 
     private static String print(KeyLocation location) {
@@ -54,7 +51,7 @@ class KeyLocationTest {
 
     @Test
     void eachReplicaIsShownWithItsAddressZoneAndRole() {
-        NodeReport dead = NodeReport.silent(1, "n1:1", "Connection refused");
+        ReportDraft dead = ReportDraft.silent(1, "n1:1", "Connection refused");
 
         assertThat(print(where("hello", dead, node(2, "leader", 2, 7), node(3, "follower", 2, 7))))
                 .isEqualTo("""
@@ -105,7 +102,7 @@ class KeyLocationTest {
 
     @Test
     void aDeadNodeDoesNotLeadAlthoughItsFollowersStillNameIt() {
-        NodeReport deadWithoutId = NodeReport.silent(0, "n1:1", "Connection refused");
+        ReportDraft deadWithoutId = ReportDraft.silent(0, "n1:1", "Connection refused");
 
         assertThat(where("k", deadWithoutId, node(2, "follower", 1, 7)).hasLeader())
                 .isFalse();
@@ -121,7 +118,7 @@ class KeyLocationTest {
 
     @Test
     void aSilentAddressOutsideTheRingIsNamed() {
-        assertThat(where("k", NodeReport.silent(0, "other:1", "Connection refused"), empty(2))
+        assertThat(where("k", ReportDraft.silent(0, "other:1", "Connection refused"), empty(2))
                         .notes())
                 .containsExactly("other:1 does not answer: Connection refused");
     }
@@ -129,9 +126,9 @@ class KeyLocationTest {
     @Test
     void duringAChangeOfTheRingTheOldAndTheNewReplicasAreShown() {
         ring = ringOf(3, 4, 5);
-        NodeReport leader = node(1, "leader", 1, 7);
-        leader.raft().put("0:lag_2", "0");
-        NodeReport learner = node(4, "follower", 1, 7);
+        ReportDraft leader = node(1, "leader", 1, 7);
+        leader.raft().putAll(Map.of("0:lag_2", "0", "0:sync_2", "probe"));
+        ReportDraft learner = node(4, "follower", 1, 7);
         learner.raft().put("0:standing", "learner");
 
         assertThat(print(where("k", leader, node(3, "follower", 1, 7), learner, empty(5))))
@@ -166,10 +163,10 @@ class KeyLocationTest {
 
     @Test
     void aNodeFromBeforeARepartitionDoesNotLeadTheNewPartition() {
-        NodeReport old = node(1, "leader", 1, 9);
+        ReportDraft old = node(1, "leader", 1, 9);
         old.settings().put("cluster_id", "0000000100000001");
         ring = ring.repartitioned(1, true);
-        NodeReport switched = node(2, "leader", 2, 2);
+        ReportDraft switched = node(2, "leader", 2, 2);
         switched.settings().put("cluster_id", "0000000100000002");
 
         assertThat(print(where("k", old, switched)))
@@ -178,17 +175,17 @@ class KeyLocationTest {
 
     @Test
     void anUnfinishedRepartitionIsNamed() {
-        NodeReport closed = node(1, "leader", 1, 7);
-        closed.raft().put("0:closed_for_partitions", "2");
+        ReportDraft closed = node(1, "leader", 1, 7);
+        closed.raft().putAll(Map.of("0:closed_for_partitions", "2", "0:closed_for_partition_keys", "false"));
 
         assertThat(print(where("k", closed))).contains("A repartition is unfinished");
     }
 
     @Test
     void nodesOfTwoClustersAreRefused() {
-        NodeReport one = node(1, "leader", 1, 7);
+        ReportDraft one = node(1, "leader", 1, 7);
         one.settings().put("cluster_id", "0000000100000001");
-        NodeReport other = node(2, "leader", 2, 9);
+        ReportDraft other = node(2, "leader", 2, 9);
         other.settings().put("cluster_id", "0000000200000001");
 
         assertThatThrownBy(() -> where("k", one, other)).hasMessageContaining("belong to different clusters");

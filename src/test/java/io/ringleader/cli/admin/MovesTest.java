@@ -3,10 +3,10 @@ package io.ringleader.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.ring.Ring;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A partition of 100 bytes has one replica and gets two more. */
@@ -15,7 +15,7 @@ class MovesTest {
 
     private static NodeReport replica(int node, String role, String standing) {
         Map<String, String> raft = Map.of("0:role", role, "0:standing", standing, "0:bytes", "100", "0:leader", "1");
-        return new NodeReport(node, "node-" + node, Optional.empty(), Map.of(), raft, Map.of(), Optional.empty());
+        return new ReportDraft(node, "node-" + node).with("stats raft", raft).parse();
     }
 
     @Test

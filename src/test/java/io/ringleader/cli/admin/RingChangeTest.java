@@ -3,12 +3,12 @@ package io.ringleader.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.config.RingRecord;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -23,29 +23,27 @@ class RingChangeTest {
         return new RingRecord(version, partitions, Math.min(3, nodes), 16, 1.25, members);
     }
 
-    private static NodeReport node(int id, long memoryBytes) {
+    private static ReportDraft node(int id, long memoryBytes) {
         Map<String, String> raft = new TreeMap<>();
         for (int partition = 0; partition < 4 && id <= 3; partition++) {
             raft.put(partition + ":bytes", Long.toString(GIB));
             raft.put(partition + ":leader", "1");
             raft.put(partition + ":role", id == 1 ? "leader" : "follower");
         }
-        return new NodeReport(
-                id,
-                "node-" + id,
-                Optional.empty(),
-                new TreeMap<>(Map.of(
-                        "memory_bytes",
-                        Long.toString(memoryBytes),
-                        "item_heap_bytes",
-                        Long.toString(100 * memoryBytes))),
-                raft,
-                new TreeMap<>(),
-                Optional.of(BEFORE));
+        return new ReportDraft(id, "node-" + id)
+                .with(
+                        "stats settings",
+                        Map.of(
+                                "memory_bytes",
+                                Long.toString(memoryBytes),
+                                "item_heap_bytes",
+                                Long.toString(100 * memoryBytes)))
+                .with("stats raft", raft)
+                .with(BEFORE);
     }
 
-    private static List<String> problems(RingRecord after, NodeReport... nodes) {
-        return RingChange.of(BEFORE, after, List.of(nodes)).problems();
+    private static List<String> problems(RingRecord after, ReportDraft... nodes) {
+        return RingChange.of(BEFORE, after, ReportDraft.parseAll(nodes)).problems();
     }
 
     @Test
@@ -57,7 +55,8 @@ class RingChangeTest {
 
     @Test
     void aNewNodeThatAddsNoMemoryIsNamedButIsNoProblem() {
-        RingChange change = RingChange.of(BEFORE, ring(2, 4, 4), List.of(node(1, 8 * GIB), node(4, 8 * GIB)));
+        RingChange change =
+                RingChange.of(BEFORE, ring(2, 4, 4), ReportDraft.parseAll(node(1, 8 * GIB), node(4, 8 * GIB)));
         StringWriter text = new StringWriter();
         change.print(new PrintWriter(text));
         assertThat(text.toString()).contains("can use 64 %", "without them: [4].", "load_factor = 1.0");
@@ -81,7 +80,8 @@ class RingChangeTest {
     void thePlanShowsHowMuchANodeHoldsDuringTheChange() {
         RingRecord before = new RingRecord(1, 4, 3, 16, 1, ring(1, 4, 4).nodes());
         RingRecord after = new RingRecord(2, 4, 3, 77, 1, before.nodes());
-        List<NodeReport> nodes = List.of(node(1, 3 * GIB), node(2, 3 * GIB), node(3, 3 * GIB), node(4, 3 * GIB));
+        List<NodeReport> nodes =
+                ReportDraft.parseAll(node(1, 3 * GIB), node(2, 3 * GIB), node(3, 3 * GIB), node(4, 3 * GIB));
         StringWriter text = new StringWriter();
         RingChange change = RingChange.of(before, after, nodes);
         change.print(new PrintWriter(text));
@@ -105,8 +105,8 @@ class RingChangeTest {
      */
     @Test
     void aNewNodeHasOnlyRoomForItemsLikeThoseOfTheOthers() {
-        NodeReport one = node(1, 8 * GIB);
-        one.general().put("fitting_bytes", Long.toString(4 * GIB));
+        ReportDraft one = node(1, 8 * GIB);
+        one.fields("stats").put("fitting_bytes", Long.toString(4 * GIB));
         assertThat(problems(ring(2, 4, 4), one, node(2, 8 * GIB), node(3, 8 * GIB), node(4, 2 * GIB)))
                 .singleElement()
                 .asString()
@@ -120,7 +120,7 @@ class RingChangeTest {
                         node(1, 0),
                         node(2, 0),
                         node(3, 0),
-                        NodeReport.silent(4, "", "Connection refused")))
+                        ReportDraft.silent(4, "", "Connection refused")))
                 .containsExactly("Node 4 is new and does not answer at 10.0.0.4:1: Connection refused. Start it first,"
                         + " with this file.");
     }
@@ -131,9 +131,9 @@ class RingChangeTest {
      */
     @Test
     void theFirstRingStaysUntilAllPartitionsHaveALeader() {
-        NodeReport one = node(1, 0);
+        ReportDraft one = node(1, 0);
         one.raft().putAll(Map.of("2:leader", "0", "2:role", "follower"));
-        assertThat(problems(ring(2, 4, 2), one, NodeReport.silent(2, "", ""), NodeReport.silent(3, "", "")))
+        assertThat(problems(ring(2, 4, 2), one, ReportDraft.silent(2, "", ""), ReportDraft.silent(3, "", "")))
                 .singleElement()
                 .asString()
                 .startsWith("Partitions [2] have no leader. Start all nodes of ring 1 before you change it")
@@ -143,8 +143,8 @@ class RingChangeTest {
 
     @Test
     void anElectionDoesNotPreventTheChangeOfTheFirstRing() {
-        NodeReport[] all = {node(1, 0), node(2, 0), node(3, 0)};
-        for (NodeReport each : all) {
+        ReportDraft[] all = {node(1, 0), node(2, 0), node(3, 0)};
+        for (ReportDraft each : all) {
             each.raft().putAll(Map.of("2:leader", "0", "2:role", "candidate", "2:standing", "voter"));
         }
         assertThat(problems(ring(2, 4, 2), all)).isEmpty();
@@ -169,7 +169,7 @@ class RingChangeTest {
     @Test
     void aFileTurnsPartitionKeysNeitherOnNorOff() {
         RingRecord next = ring(2, 4, 3);
-        List<NodeReport> nodes = List.of(node(1, 0));
+        List<NodeReport> nodes = ReportDraft.parseAll(node(1, 0));
         assertThat(RingChange.of(BEFORE, next.withPartitionKeys(), nodes).problems())
                 .singleElement()
                 .asString()
@@ -186,7 +186,7 @@ class RingChangeTest {
     /** Node 4 replaces node 3. The nodes hold 8 GiB, of which one partition has 5. */
     private static List<String> problemsOfReplacement(
             RingRecord ring, long oldHeapGiB, long newHeapGiB, long newLimitGiB) {
-        NodeReport[] nodes = new NodeReport[4];
+        ReportDraft[] nodes = new ReportDraft[4];
         for (int id = 1; id <= 4; id++) {
             nodes[id - 1] = node(id, (id < 4 ? oldHeapGiB : newLimitGiB) * GIB);
             nodes[id - 1].settings().put("item_heap_bytes", Long.toString((id < 4 ? oldHeapGiB : newHeapGiB) * GIB));
@@ -195,7 +195,7 @@ class RingChangeTest {
         return RingChange.of(
                         ring,
                         ring.withVersion(2).withNodes(3, ClusterReportTest.members(IntStream.of(1, 2, 4))),
-                        List.of(nodes))
+                        ReportDraft.parseAll(nodes))
                 .problems();
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.node.OneThreadCluster;
@@ -11,7 +12,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -56,12 +56,12 @@ class UnrelatedClustersTest {
                 node.address(),
                 node.problem(),
                 node.settings(),
-                node.raft(),
+                node.replicas(),
                 node.general(),
                 node.ring(),
                 node.shared(),
                 node.file(),
-                Map.of("former_member_" + formerMember, "old:12211"));
+                ReportDraft.refusing(formerMember, "old:12211"));
     }
 
     @Test
@@ -152,9 +152,12 @@ class UnrelatedClustersTest {
                         third.address(),
                         third.problem(),
                         third.settings(),
-                        third.raft(),
+                        third.replicas(),
                         third.general(),
-                        Optional.of(file.repartitioned(8, false))));
+                        Optional.of(file.repartitioned(8, false)),
+                        third.shared(),
+                        third.file(),
+                        third.recovery()));
 
         assertThat(status(nodes))
                 .contains("EITHER SIDE MAY HAVE THE NEWER DATA")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.backup.BackupReader;
 import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
 import java.io.ByteArrayInputStream;
@@ -29,7 +30,10 @@ class FootprintTest {
     private static List<NodeReport> node(RingRecord ring) {
         Map<String, String> settings = Map.of(
                 "item_heap_bytes", "2000000", "memory_bytes", "2000000", "item_size_max", "1024", "maxconns", "10");
-        return List.of(new NodeReport(1, "a", Optional.empty(), settings, Map.of(), Map.of(), Optional.of(ring)));
+        return List.of(new ReportDraft(1, "a")
+                .with("stats settings", settings)
+                .with(ring)
+                .parse());
     }
 
     private static void check(String prefix, List<NodeReport> atFirst, List<NodeReport> atLast) throws IOException {

@@ -3,6 +3,7 @@ package io.ringleader.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.cli.client.Outside;
+import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.cli.client.ScriptedServer;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigFile;
@@ -45,7 +46,8 @@ class RunningClusterTest {
 
     /** Makes a backup, and returns what the command has sent to node 1. */
     private List<String> backUp(String role, int leader) throws Exception {
-        try (ScriptedServer node = new ScriptedServer(request -> answer(request, role, leader));
+        try (ScriptedServer node =
+                        new ScriptedServer(ReportDraft.completing(request -> answer(request, role, leader)));
                 FileOutputStream out =
                         new FileOutputStream(directory.resolve("backup").toFile())) {
             config = ConfigFile.parse(ScriptedServer.configOf("shop", node), directory.resolve("shop.toml"));

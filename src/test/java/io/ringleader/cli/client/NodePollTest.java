@@ -5,18 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class NodePollTest {
-    private static NodeReport replica(int id, String role, long term, long last, long applied) {
+    private static ReportDraft replica(int id, String role, long term, long last, long applied) {
         Map<String, String> raft = new HashMap<>(Map.of("0:role", role, "0:standing", "voter", "0:term", "" + term));
         raft.putAll(Map.of("0:last_index", "" + last, "0:commit_index", "" + applied, "0:applied_index", "" + applied));
-        return new NodeReport(id, "", Optional.empty(), Map.of(), raft, Map.of(), Optional.empty());
+        return new ReportDraft(id, "").with("stats raft", raft);
     }
 
     private static List<NodeReport> leaderAndFollower(long term, long last, long appliedByFollower) {
-        return List.of(replica(1, "leader", term, last, last), replica(2, "follower", term, last, appliedByFollower));
+        return ReportDraft.parseAll(
+                replica(1, "leader", term, last, last), replica(2, "follower", term, last, appliedByFollower));
     }
 
     private static boolean isFollowerInStep(NodePoll poll) {
@@ -41,7 +41,8 @@ class NodePollTest {
     /** After a restart of all nodes, the commit index begins at the snapshot. */
     @Test
     void nobodyIsInStepWhileANewLeaderDoesNotKnowWhatIsCommitted() {
-        NodePoll poll = NodePoll.of(List.of(replica(1, "leader", 3, 100, 10), replica(2, "follower", 3, 10, 10)));
+        NodePoll poll =
+                NodePoll.of(ReportDraft.parseAll(replica(1, "leader", 3, 100, 10), replica(2, "follower", 3, 10, 10)));
         assertThat(poll.reports()).noneMatch(node -> poll.isInStep(node, 0));
     }
 
@@ -53,31 +54,31 @@ class NodePollTest {
 
     @Test
     void theShortLogOfAFollowerIsNoGoalOnceTheLeaderAnswers() {
-        NodePoll withoutLeader = NodePoll.of(List.of(replica(2, "follower", 3, 10, 10)));
+        NodePoll withoutLeader = NodePoll.of(ReportDraft.parseAll(replica(2, "follower", 3, 10, 10)));
         assertThat(isFollowerInStep(withoutLeader.next(leaderAndFollower(3, 100, 10))))
                 .isFalse();
     }
 
     @Test
     void nobodyWaitsForAPartitionWithoutALeader() {
-        assertThat(NodePoll.of(List.of(replica(2, "follower", 3, 100, 99))).awaitsVoter())
+        assertThat(NodePoll.of(ReportDraft.parseAll(replica(2, "follower", 3, 100, 99)))
+                        .awaitsVoter())
                 .isFalse();
     }
 
     @Test
     void nobodyWaitsForAPartitionWithAReplicaThatIsDown() {
-        NodeReport leader = replica(1, "leader", 3, 100, 99);
-        leader.raft().put("0:lag_2", "1");
-        assertThat(NodePoll.of(List.of(leader, NodeReport.silent(2, "", "down")))
+        ReportDraft leader = replica(1, "leader", 3, 100, 99);
+        leader.raft().putAll(Map.of("0:lag_2", "1", "0:sync_2", "replicate"));
+        assertThat(NodePoll.of(List.of(leader.parse(), NodeReport.silent(2, "", "down")))
                         .awaitsVoter())
                 .isFalse();
     }
 
     @Test
     void nobodyWaitsForALearner() {
-        List<NodeReport> reports = leaderAndFollower(3, 100, 100);
-        reports.get(1).raft().put("0:standing", "learner");
-        NodePoll poll = NodePoll.of(reports);
+        ReportDraft learner = replica(2, "follower", 3, 100, 100).with("stats raft", Map.of("0:standing", "learner"));
+        NodePoll poll = NodePoll.of(ReportDraft.parseAll(replica(1, "leader", 3, 100, 100), learner));
         assertThat(isFollowerInStep(poll)).isFalse();
         assertThat(poll.awaitsVoter()).isFalse();
     }

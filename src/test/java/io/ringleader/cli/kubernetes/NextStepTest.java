@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.cli.kubernetes.Observed.Machine;
 import io.ringleader.config.Schema;
 import java.util.List;
@@ -360,8 +361,9 @@ class NextStepTest {
     }
 
     private static NodeReport report(int node, String cluster) {
-        return new NodeReport(
-                node, "", Optional.empty(), Map.of("cluster_id", cluster), Map.of(), Map.of(), Optional.empty());
+        return new ReportDraft(node, "")
+                .with("stats settings", Map.of("cluster_id", cluster))
+                .parse();
     }
 
     @Example

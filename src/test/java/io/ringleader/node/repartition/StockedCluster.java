@@ -13,6 +13,7 @@ import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.node.status.ReplicaFacts;
+import io.ringleader.node.status.ReplicaReport.Standing;
 import io.ringleader.store.command.Closure;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -153,7 +154,7 @@ public final class StockedCluster extends OneThreadCluster {
         for (int node : ring.nodeIds()) {
             assertThat(cluster.facts(node).replicas())
                     .as("the replicas of node %d", node)
-                    .allMatch(replica -> replica.standing().equals("voter") && replica.caughtUp())
+                    .allMatch(replica -> replica.standing() == Standing.VOTER && replica.caughtUp())
                     .extracting(ReplicaFacts::partition)
                     .containsExactlyInAnyOrderElementsOf(ring.ring().partitionsOf(node));
         }

@@ -11,7 +11,7 @@ import io.ringleader.node.ClientSide;
 import io.ringleader.node.apply.PartitionTimes.Stamp;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.node.apply.StoreHost;
-import io.ringleader.node.status.RaftStatistics;
+import io.ringleader.node.status.ReplicaReport;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Message;
@@ -240,10 +240,10 @@ class UncommittedTest extends RaftHostHarness {
         leadBoth();
         fillBy(group);
         long bytes = group.raft.uncommittedBytes();
-        byte[] stats = new RaftStatistics(
-                        TextReplies.STATS,
-                        new StoreHost.StoreFacts(Map.of(), new StoreCounters(), 0, new StoreHost.Memory(0, 0, 0, 0)))
-                .of(host.uncommitted(), host.groups(), host.shares());
+        byte[] stats = ReplicaReport.printAll(
+                host,
+                new StoreHost.StoreFacts(Map.of(), new StoreCounters(), 0, new StoreHost.Memory(0, 0, 0, 0)),
+                TextReplies.STATS);
         assertThat(new String(stats, US_ASCII))
                 .startsWith("STAT uncommitted_bytes " + bytes + "\r\nSTAT uncommitted_refusals "
                         + host.uncommitted().shortages() + "\r\n");
