@@ -55,7 +55,7 @@ record RepartitionAdvice(List<NodeReport> nodes) {
 
     Optional<String> onOldFiles() {
         List<Integer> writing = ids(nodes.stream()
-                .filter(node -> RepartitionState.missingSnapshots(node) > 0)
+                .filter(node -> node.general().missingSnapshots() > 0)
                 .toList());
         if (!writing.isEmpty()) {
             return Optional.of("Nodes " + writing + " are writing the snapshots of their new partitions. Until then,"
