@@ -3,6 +3,7 @@ package io.ringleader.gateway.session;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.gateway.routing.Router;
+import io.ringleader.loop.Clock;
 import java.util.List;
 import java.util.Set;
 
@@ -15,11 +16,16 @@ public final class ClientPause {
     private final Set<OpenSession> sessions;
     private final Router router;
     private final ClientTransactions transactions;
+    private final Clock clock;
 
     private boolean isOn;
     private boolean isQuiet;
+    private long beganNanos;
+    /** The length of all pauses that have ended. */
+    private long pausedNanos;
 
-    public ClientPause(Set<OpenSession> sessions, Router router, ClientTransactions transactions) {
+    public ClientPause(Set<OpenSession> sessions, Router router, ClientTransactions transactions, Clock clock) {
+        this.clock = clock;
         this.sessions = sessions;
         this.router = router;
         this.transactions = transactions;
@@ -29,7 +35,13 @@ public final class ClientPause {
         return isOn;
     }
 
+    /** Converts the present time to a clock that stands still during each pause. */
+    long servingNanos(long nowNanos) {
+        return (isOn ? beganNanos : nowNanos) - pausedNanos;
+    }
+
     public void begin() {
+        beganNanos = clock.monotonicNanos();
         isOn = true;
         transactions.waiters.pause();
     }
@@ -51,6 +63,7 @@ public final class ClientPause {
     }
 
     public void end() {
+        pausedNanos += clock.monotonicNanos() - beganNanos;
         isOn = false;
         isQuiet = false;
         transactions.waiters.resume();

@@ -14,7 +14,8 @@ import java.util.List;
  *
  * <p>A command waits only for writes of its keys that the gateway has read before the command, so no two commands wait for
  * each other. A {@code flush_all} has all keys. The wait ends at the latest {@link #WAIT_MAX_NANOS} after the command was read,
- * so a partition without a majority only delays the commands for other partitions.
+ * so a partition without a majority only delays the commands for other partitions. A {@link ClientPause} does not count,
+ * because no write can begin in it.
  */
 final class EarlierWrites {
     /** Below the shortest usual timeout of client libraries, which is 500 ms. */
@@ -50,9 +51,10 @@ final class EarlierWrites {
 
     /** Finds the writes for which the commands from this number on must wait, and lists their own unawaited writes. */
     void onRead(long from, long nowNanos) {
+        long servingNanos = services.pause().servingNanos(nowNanos);
         // Suppose a client reads no replies, so that its write stays in the queue:
         // this write must not keep delaying other clients.
-        unawaited.endBefore(nowNanos - services.memory().commands.maxWaitNanos());
+        unawaited.endBefore(servingNanos - services.memory().commands.maxWaitNanos());
         // The client of a quiet write waits if it has also sent a command such as mn.
         long quietFrom = queue.tail();
         while (quietFrom > from && queue.get(quietFrom - 1).isQuiet()) {
@@ -62,12 +64,12 @@ final class EarlierWrites {
             Command command = queue.get(number);
             boolean isUnawaited = command.isOpenWrite() && (number >= quietFrom || !command.isOpenWriteWithReply());
             if (isUnawaited || !unawaited.isEmpty()) {
-                note(command, isUnawaited, nowNanos);
+                note(command, isUnawaited, servingNanos);
             }
         }
     }
 
-    private void note(Command command, boolean isUnawaited, long nowNanos) {
+    private void note(Command command, boolean isUnawaited, long servingNanos) {
         boolean isFlush = command.type == Command.Type.SOLO
                 && command.reply != null
                 && command.reply.operation() == Operation.FLUSH_ALL;
@@ -77,16 +79,16 @@ final class EarlierWrites {
         }
         List<Write> earlier = new ArrayList<>(0);
         // An older flush probably waits for a partition without a majority, and would delay all commands for seconds.
-        addIfOfOther(unawaited.flushSince(nowNanos - waitMaxNanos), earlier);
+        addIfOfOther(unawaited.flushSince(servingNanos - waitMaxNanos), earlier);
         for (long keyHash : keyHashes) {
             addIfOfOther(unawaited.newestOf(keyHash), earlier);
         }
         if (isFlush || !earlier.isEmpty()) {
-            command.await(new Wait(earlier, isFlush ? unawaited.nextNumber() : 0, nowNanos + waitMaxNanos));
+            command.await(new Wait(earlier, isFlush ? unawaited.nextNumber() : 0, servingNanos + waitMaxNanos));
         }
         if (isUnawaited) {
             command.setUnawaited(
-                    isFlush ? unawaited.addFlush(this, nowNanos) : unawaited.add(this, keyHashes, nowNanos));
+                    isFlush ? unawaited.addFlush(this, servingNanos) : unawaited.add(this, keyHashes, servingNanos));
         }
     }
 
@@ -124,7 +126,7 @@ final class EarlierWrites {
                 delayedSinceNanos = delayed == number ? delayedSinceNanos : nowNanos;
                 delayed = number;
                 obstacle.wakeAtChange(wakeSession);
-                alarm.setUnlessSet(command.wait.untilNanos() - nowNanos);
+                alarm.setUnlessSet(nanosLeft(command.wait, nowNanos));
                 return false;
             }
         }
@@ -138,7 +140,7 @@ final class EarlierWrites {
     /** Returns a write for which the command must still wait; null if there is none. */
     private Write obstacleOf(Command command, long nowNanos) {
         Wait wait = command.wait;
-        if (wait == null || nowNanos - wait.untilNanos() >= 0) {
+        if (wait == null || nanosLeft(wait, nowNanos) <= 0) {
             return null;
         }
         // The router nearly always keeps the order of plain writes. Suppose 50 clients set one key with noreply:
@@ -151,6 +153,10 @@ final class EarlierWrites {
         }
         Write oldest = wait.allBefore() == 0 ? null : unawaited.oldest();
         return oldest != null && oldest.number < wait.allBefore() ? oldest : null;
+    }
+
+    private long nanosLeft(Wait wait, long nowNanos) {
+        return wait.untilNanos() - services.pause().servingNanos(nowNanos);
     }
 
     /** Returns when the timeout of a command has begun that is sent now. The wait for earlier writes is a part of the timeout. */

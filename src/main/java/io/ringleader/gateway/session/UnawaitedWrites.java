@@ -10,7 +10,7 @@ import java.util.Set;
 /**
  * The unfinished writes of all sessions of a gateway for which no client waits, such as writes with {@code noreply}. A write
  * is listed from the moment at which its session reads it, so also while it is in a queue or in a run. {@link EarlierWrites}
- * lets the commands of other sessions wait for these writes.
+ * lets the commands of other sessions wait for these writes. All times are {@link ClientPause#servingNanos}.
  */
 final class UnawaitedWrites {
     final class Write {

@@ -90,6 +90,42 @@ class PausedProxyTest {
     }
 
     @Test
+    void aGetDoesNotOvertakeAnEarlierNoreplyWriteInALongPause() throws InterruptedException {
+        TextClient writer = proxy.client(); // its session continues after the reader's session
+        writer.ask("version");
+        cluster.before(CLOSE, () -> {
+            writer.sendOnly(TextClient.noreply("delete key1") + "\r\n");
+            cluster.world().after(20, () -> client.send("get key1", answers::add));
+        });
+        cluster.before(CUT, () -> delayLinksToNodes(300));
+
+        cluster.repartition();
+        awaitAnswers(1);
+
+        assertThat(answers).containsExactly("END");
+    }
+
+    @Test
+    void aNoreplyFlushInALongPauseDoesNotRemoveALaterItem() throws InterruptedException {
+        client.ask("version");
+        cluster.before(CLOSE, () -> {
+            proxy.client().sendOnly("flush_all noreply\r\n");
+            cluster.world().after(500, () -> client.send(TextClient.set("later", 0, "x"), answers::add));
+        });
+        cluster.before(CUT, () -> {
+            delayLinksToNodes(300);
+            cluster.world().after(700, () -> delayLinksToNodes(0));
+        });
+
+        cluster.repartition();
+        awaitAnswers(1);
+        cluster.runMillis(1_000);
+
+        assertThat(client.value("key1")).isNull();
+        assertThat(client.value("later")).isEqualTo("x");
+    }
+
+    @Test
     void anOpenTransactionCommitsUnlessItsKeysHaveChanged() throws InterruptedException {
         TextClient loser = proxy.client();
         for (TextClient each : List.of(client, loser)) {

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 public final class Answers {
     private static final String ERROR = "SERVER_ERROR ";
-    private static final String OVERTAKEN = "not read: a transaction has changed a key";
+    private static final String OVERTAKEN = "not read: a key has changed after";
     private static final Pattern UNAVAILABLE = Pattern.compile("(not applied|not read|outcome unknown)[:,].*");
     /** These commands wait for disks or for each other, so the command timeout does not apply. */
     private static final Pattern UNTIMED =
