@@ -63,6 +63,18 @@ class RecoverCommandTest extends CommandHarness {
 
     @Tag("slow")
     @Test
+    void aNodeThatAnswersOnlyEverySecondRequestNeverCountsAsDown() throws Exception {
+        AtomicInteger reports = new AtomicInteger();
+        assertThat(recovers(request ->
+                        request.equals("stats recovery") && reports.getAndIncrement() > 0 && reports.get() % 2 == 1
+                                ? "garbled\r\n"
+                                : second.answer(request)))
+                .isFalse();
+        assertThat(err.toString()).contains("node 2 runs, but does not report its replicas");
+    }
+
+    @Tag("slow")
+    @Test
     void aReplicaInAnUnknownStateIsNotGivenUp() throws Exception {
         second.with("stats recovery", Map.of("0:state", "resting"));
         assertThat(recovers(second::answer)).isFalse();
