@@ -40,7 +40,7 @@ final class Outage {
 
     /** Never returns after a signal, because the last line may already say that nothing has changed. */
     void begin() {
-        state = "The repartition is unfinished: CLIENTS GET ERRORS until you repeat this command.";
+        state = "The repartition is unfinished: CLIENTS MAY GET ERRORS until you repeat this command.";
         while (isExiting) {
             LockSupport.park();
         }

@@ -62,6 +62,6 @@ class OutageTest {
     void aStalledPipeDoesNotHoldBackTheLastLine() throws Exception {
         StringWriter err = new StringWriter();
         assertThat(exitCodeAfterSigterm(new PrintWriter(err))).isEqualTo(143);
-        assertThat(err.toString()).contains("CLIENTS GET ERRORS until you repeat this command");
+        assertThat(err.toString()).contains("CLIENTS MAY GET ERRORS until you repeat this command");
     }
 }
