@@ -9,6 +9,7 @@ import io.ringleader.storage.disk.DataDirectoryException;
 import io.ringleader.storage.disk.Directories;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.snapshot.SnapshotFiles;
+import io.ringleader.storage.snapshot.SnapshotReader;
 import io.ringleader.storage.snapshot.SnapshotWriter;
 import io.ringleader.storage.trash.Trash;
 import java.io.IOException;
@@ -65,16 +66,32 @@ public final class NextFiles {
 
     /** Deletes what an earlier attempt has written. */
     public void clear() throws IOException {
-        require(!isSwitching(), "chosen snapshots stay");
         if (disk.exists(DIRECTORY)) {
-            if (disk.exists(READY)) {
-                disk.delete(READY);
-            }
-            disk.syncDirectory(DIRECTORY); // so that no manifest outlives its snapshots
+            withdraw(); // first, so that no manifest outlives its snapshots
             for (String path : moves.filesIn(DIRECTORY)) {
                 disk.delete(path);
             }
         }
+    }
+
+    /** Deletes the manifest durably, so that the node switches only after another cut. The directory must exist. */
+    public void withdraw() throws IOException {
+        require(!isSwitching(), "chosen snapshots stay");
+        if (disk.exists(READY)) {
+            disk.delete(READY);
+        }
+        disk.syncDirectory(DIRECTORY);
+    }
+
+    /** Returns the partitions whose snapshots are ready for a switch. */
+    public Set<Integer> readyPartitions() throws IOException {
+        return readReady().map(manifest -> manifest.checksums.keySet()).orElse(Set.of());
+    }
+
+    public SnapshotReader open(int partition) throws IOException {
+        String path = pathOf(partition);
+        return new SnapshotReader(
+                new SnapshotFiles.SnapshotId(partition, FIRST), disk.openToRead(path), disk.describe(path));
     }
 
     public SnapshotWriter create(int partition, Configuration voters) throws IOException {

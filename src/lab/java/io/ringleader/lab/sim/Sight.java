@@ -86,6 +86,7 @@ public enum Sight {
     REPARTITION_UNNOTICED("repartition: the clients of proxies have only waited"),
     PAUSED_PROXY_HIT("repartition: a fault was aimed at a proxy during one"),
     REPARTITION_INTERRUPTED("repartition: one was interrupted"),
+    DAMAGE_AFTER_THE_CUT("repartition: a node has restarted with damaged files between the cut and the switch"),
     FAULT_WHILE_INHERITING("repartition: a fault was aimed at a child that still takes its items"),
     REVERTED_ACROSS_REPARTITION("repartition: machines were reverted to their old partitions"),
     PARTITION_KEYS_ADDED("repartition: one has switched partition keys on"),

@@ -81,6 +81,7 @@ public final class Healing {
             Instant now = Instant.ofEpochMilli(clock.wallMillis());
             requireOthers(config, disk, e);
             requireFirst(damaged, now, e);
+            Parents.withdrawStubs(disk);
             String what = setAside(damaged, disk, now, e, random);
             log.error(
                     "FILES OF THIS NODE ARE DAMAGED. {} set aside, and the other nodes fill this one again. Check the disk. Keep {} until"

@@ -17,9 +17,11 @@ import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.ReadOnlyDisk;
 import io.ringleader.storage.snapshot.CorruptSnapshotException;
 import io.ringleader.storage.snapshot.SnapshotFiles;
+import io.ringleader.storage.snapshot.SnapshotReader;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.Stub;
 import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.command.MalformedBytesException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -74,6 +76,28 @@ public final class Parents {
             }
         }
         return seen;
+    }
+
+    /**
+     * Withdraws a cut that has a stub. Call this before the node gives up files, because they may be the parents. A cut with
+     * only whole snapshots needs no other file, so it stays.
+     */
+    public static void withdrawStubs(Disk disk) throws IOException {
+        NextFiles next = new NextFiles(disk);
+        for (int partition : next.readyPartitions()) {
+            if (isStub(next, partition)) {
+                next.withdraw();
+                return;
+            }
+        }
+    }
+
+    private static boolean isStub(NextFiles next, int partition) {
+        try (SnapshotReader reader = next.open(partition)) {
+            return Stub.read(reader::read).isPresent();
+        } catch (IOException | MalformedBytesException unusable) {
+            return false; // the other snapshots decide
+        }
     }
 
     /** Returns a child that has all its items. */

@@ -10,6 +10,9 @@ import io.ringleader.lab.sim.MachineSnapshot;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.raft.Configuration;
+import io.ringleader.storage.NextFiles;
+import io.ringleader.storage.snapshot.SnapshotWriter;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.command.Closure;
 import java.io.IOException;
@@ -93,6 +96,56 @@ class StubsTest {
         });
         cluster.repartition();
         cluster.requireHealth(8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wal/", "snapshots/"})
+    void aNodeThatHealsAfterTheCutIsCutAgain(String damaged) throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        cluster.probe(3).takeSnapshot(1);
+        cluster.runMillis(1_000);
+        cluster.repartitionUntil(StockedCluster.SWITCH);
+        heal(cluster, damaged);
+        assertThat(cluster.disk(3).exists("next/ready")).isFalse();
+        cluster.repartition();
+        cutPower(cluster);
+        cluster.requireHealth(8);
+    }
+
+    @Test
+    void aNodeThatHealsAfterTheOtherNodesHaveSwitchedMissesTheRepartition() throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        cluster.repartitionUntil(StockedCluster.SWITCH);
+        cluster.repartition(3);
+        heal(cluster, "wal/");
+        assertThat(cluster.repartition().missed()).containsExactly(3);
+        cluster.replace(3);
+        cluster.requireHealth(8);
+    }
+
+    @Test
+    void aCutWithWholeSnapshotsIsNotWithdrawn() throws InterruptedException, IOException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        cluster.repartitionUntil(StockedCluster.SWITCH);
+        NextFiles next = new NextFiles(cluster.disk(3));
+        for (int child : next.readyPartitions()) {
+            try (SnapshotWriter file = next.create(child, new Configuration(0, List.of(3L)))) {
+                file.write(new byte[100], 0, 100);
+                file.commit();
+            }
+        }
+        heal(cluster, "wal/");
+        assertThat(next.readyPartitions()).hasSize(8);
+    }
+
+    /** Restarts node 3 with damage in this directory. */
+    private static void heal(StockedCluster cluster, String damaged) {
+        cluster.crash(3);
+        cluster.disk(3)
+                .rot(path -> path.startsWith(damaged), damaged.equals("wal/"))
+                .orElseThrow();
+        assertThat(cluster.startDamaged(3)).isTrue();
+        assertThat(cluster.disk(3).paths()).anyMatch(path -> path.startsWith("damaged-"));
     }
 
     @Test
