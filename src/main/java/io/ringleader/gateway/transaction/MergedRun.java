@@ -224,7 +224,7 @@ final class MergedRun implements TwoPhaseCommit.Owner {
 
     private boolean showsPopularKeys() {
         return TurnTaking.showsPopularKeys(plan, attempt.votes.refusals())
-                && members.stream().anyMatch(Run::hasMovingObstacles);
+                && members.stream().anyMatch(Run::hasMetRival);
     }
 
     /** Tells the remaining members their obstacles, and takes out each member that no longer waits for a vote. */

@@ -26,7 +26,7 @@ final class Run extends CommitRequest {
     private int[] obstacles;
 
     private int sameObstacles;
-    private boolean hasMovingObstacles;
+    private boolean hasMetRival;
 
     Run(Coordinator coordinator, TransactionPlan plan, Coordinator.Client client, long beganNanos) {
         super(coordinator, plan, client, beganNanos);
@@ -62,12 +62,15 @@ final class Run extends CommitRequest {
         sameObstacles = Arrays.equals(obstacles, found) ? sameObstacles + 1 : 1;
         boolean wasHit = obstacles != null && isHit();
         obstacles = found;
-        hasMovingObstacles = wasHit && isHit() && sameObstacles == 1;
+        hasMetRival = isHit() && (!plan.mayHaveLargeResults() || (wasHit && sameObstacles == 1));
     }
 
-    /** Whether the last two attempts were stopped at different commands. Large values stop each attempt at the same commands. */
-    boolean hasMovingObstacles() {
-        return hasMovingObstacles;
+    /**
+     * Whether another gateway has probably stopped the last attempt. A vote does not tell a lock from a large value, but
+     * a large value stops each attempt at the same command.
+     */
+    boolean hasMetRival() {
+        return hasMetRival;
     }
 
     void leaveAttempt() {
