@@ -149,7 +149,7 @@ public final class Healing {
                             + last + " are in " + damaged.lastDirectory()
                             + ". Replace the disk. Or, if you trust it, move that directory to another place and start the node"
                             + " again: then the other nodes fill it. Keep the directory, because it may have the only copy of"
-                            + " some data.",
+                            + " some data. Keep a copy of any before-ring-... with it.",
                     damage);
         }
     }

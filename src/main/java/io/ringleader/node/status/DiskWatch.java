@@ -113,7 +113,11 @@ public final class DiskWatch {
                 found.setAsideMillis());
     }
 
-    void report(BiConsumer<String, Long> stat) {
+    /**
+     * Reports old directories only if no stub may need them, because {@code status} then suggests deleting them. Stubs may also
+     * be in the trash, and among damaged files.
+     */
+    void report(BiConsumer<String, Long> stat, long stubsInTrash) {
         DiskSpace space = found.space();
         stat.accept("disk_full", space.full() ? 1L : 0L);
         stat.accept("files_gone", areFilesGone() ? 1L : 0L);
@@ -125,9 +129,11 @@ public final class DiskWatch {
         }
         stat.accept("damage_set_aside_millis", found.setAsideMillis());
         int stubs = disk.stubCount();
-        if (stubs > 0) { // reports no old directories, because "status" of earlier releases suggests deleting them
+        if (stubs > 0) {
             stat.accept("replicas_without_snapshot", (long) stubs);
-        } else if (!found.oldDirectories().isEmpty()) {
+        } else if (stubsInTrash == 0
+                && found.setAsideMillis() == 0
+                && !found.oldDirectories().isEmpty()) {
             stat.accept("old_ring_directories", (long) found.oldDirectories().size());
         }
     }

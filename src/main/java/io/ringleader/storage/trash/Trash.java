@@ -9,6 +9,7 @@ import io.ringleader.loop.Reason;
 import io.ringleader.loop.Ticker;
 import io.ringleader.mark.Marks;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.NextFiles;
 import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.Directories;
 import io.ringleader.storage.disk.Disk;
@@ -84,17 +85,21 @@ public final class Trash {
      *
      * @param flushed the number of states from before a {@code flush_all}
      * @param removed the number of removed or replaced replicas
+     * @param stubs the number of replicas whose snapshot may be a stub, which needs the files from before a repartition
      */
-    public record Summary(long bytes, long flushed, long removed) {
+    public record Summary(long bytes, long flushed, long removed, long stubs) {
         Summary plus(Kept kept, int sign) {
             boolean isFlush = kept.file().cause() == Cause.FLUSHED;
             return new Summary(
-                    bytes + sign * kept.bytes(), flushed + (isFlush ? sign : 0), removed + (isFlush ? 0 : sign));
+                    bytes + sign * kept.bytes(),
+                    flushed + (isFlush ? sign : 0),
+                    removed + (isFlush ? 0 : sign),
+                    stubs + (kept.mayBeStub() ? sign : 0));
         }
     }
 
     /** @param untilMillis the value of {@link #passedMillis} at which the time of the replica is over */
-    private record Kept(TrashFile file, long bytes, long untilMillis) {}
+    private record Kept(TrashFile file, long bytes, long untilMillis, boolean mayBeStub) {}
 
     private final Disk disk;
     private final Options options;
@@ -104,7 +109,7 @@ public final class Trash {
     /** From the oldest to the newest. Guarded by this object, because any thread may call {@link #makeRoom}. */
     private final ArrayDeque<Kept> replicas = new ArrayDeque<>();
 
-    private volatile Summary summary = new Summary(0, 0, 0);
+    private volatile Summary summary = new Summary(0, 0, 0, 0);
     /** Counts the calls of {@link #tidy}, so that no jump of a clock empties the trash. */
     private long passedMillis;
     /** The time in the newest name. */
@@ -148,10 +153,19 @@ public final class Trash {
             if (file.isPresent()) {
                 newestMillis = file.get().millis();
                 complete.add(file.get().snapshotName());
-                add(new Kept(file.get(), bytesOf(name) + bytesOf(file.get().snapshotName()), leftMillis(file.get())));
+                long bytes = bytesOf(name) + bytesOf(file.get().snapshotName());
+                add(new Kept(file.get(), bytes, leftMillis(file.get()), mayBeStub(file.get())));
             } else if (name.endsWith(Disk.TEMPORARY_SUFFIX) || (name.endsWith(".snap") && !complete.remove(name))) {
                 disk.delete(PREFIX + name);
             }
+        }
+    }
+
+    private boolean mayBeStub(TrashFile found) {
+        try {
+            return found.head(disk, PREFIX).snapshot().equals(NextFiles.FIRST);
+        } catch (IOException unknown) {
+            return true;
         }
     }
 
@@ -207,7 +221,8 @@ public final class Trash {
                 if (file.isCache()) {
                     replaceCache(file, loss.flushes());
                 }
-                add(new Kept(file, write(file, replica, head), passedMillis + options.keepMillis()));
+                boolean mayBeStub = head.snapshot().equals(NextFiles.FIRST);
+                add(new Kept(file, write(file, replica, head), passedMillis + options.keepMillis(), mayBeStub));
                 Marks.reached("a replica is put into the trash");
                 log.info(
                         "Partition {}: its earlier state is in {}",
@@ -326,7 +341,7 @@ public final class Trash {
     }
 
     private Summary recount() {
-        Summary sum = new Summary(0, 0, 0);
+        Summary sum = new Summary(0, 0, 0, 0);
         for (Kept kept : replicas) {
             sum = sum.plus(kept, 1);
         }

@@ -64,7 +64,7 @@ class DiskWatchTest {
 
     private Map<String, Long> stats() {
         Map<String, Long> stats = new HashMap<>();
-        watch.report(stats::put);
+        watch.report(stats::put, 0);
         return stats;
     }
 
