@@ -15,7 +15,6 @@ import io.ringleader.storage.ClockFile;
 import io.ringleader.storage.NextFiles;
 import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.Disk;
-import io.ringleader.storage.trash.Trash;
 import io.ringleader.storage.wal.LogPositions;
 import io.ringleader.store.CaptureItems;
 import io.ringleader.store.PartitionStore;
@@ -104,7 +103,7 @@ public class StoppedNode implements Closeable {
         clockFile = ClockFile.read(disk);
         logEnds = NodesFile.read(disk).logEnds();
         snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, this.partitionsWithCas);
-        trash = TrashedReplica.allIn(disk, Trash.DIRECTORY);
+        trash = TrashedReplica.ofNode(path, disk);
         log = new StoppedLog(seen, path.toString());
         parents = new Parents(disk, List.of());
     }

@@ -2,9 +2,11 @@ package io.ringleader.backup;
 
 import io.ringleader.node.persist.Parents;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.NextFiles;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.FileDisk;
 import io.ringleader.storage.snapshot.SnapshotReader;
+import io.ringleader.storage.trash.Trash;
 import io.ringleader.storage.trash.TrashFile;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.StoreSnapshot;
@@ -24,14 +26,21 @@ import java.util.Optional;
  * @param data the data directory, in which a {@link Stub} finds its parent
  */
 public record TrashedReplica(Disk disk, String prefix, TrashFile file, Disk data) {
-    /** Returns the replicas in this directory, the newest first. */
-    public static List<TrashedReplica> allIn(Disk disk, String directory) throws IOException {
-        return allIn(disk, directory, disk);
+    /** Returns the replicas in the trash of the data directory at this path, the newest first. */
+    static List<TrashedReplica> ofNode(Path path, Disk disk) throws IOException {
+        return allIn(disk, Trash.DIRECTORY, withParents(path, disk));
     }
 
-    /** Like {@link #allIn(Disk, String)}, for a trash that an operator has named. */
+    /** Like {@link #ofNode}, for a trash that an operator has named. */
     public static List<TrashedReplica> allIn(Path trash) throws IOException {
-        return allIn(new FileDisk(trash), "", new FileDisk(trash.resolve("..")));
+        Path data = trash.resolve("..");
+        return allIn(new FileDisk(trash), "", withParents(data, new FileDisk(data)));
+    }
+
+    /** The next repartition moves a trash into {@code before-ring-3}, but {@code before-ring-2} stays beside that directory. */
+    private static Disk withParents(Path data, Disk disk) {
+        Path name = data.toAbsolutePath().normalize().getFileName();
+        return NextFiles.isOldDirectory(String.valueOf(name)) ? new FileDisk(data.resolve("..")) : disk;
     }
 
     private static List<TrashedReplica> allIn(Disk disk, String directory, Disk data) throws IOException {
@@ -63,6 +72,14 @@ public record TrashedReplica(Disk disk, String prefix, TrashFile file, Disk data
         return replay(StateReplay.TO_THE_END).flushes.stream()
                 .filter(flush -> flush.index() <= commitIndex)
                 .toList();
+    }
+
+    /** Throws if the snapshot is a stub whose parent cannot be loaded. */
+    public void requireParent() throws IOException {
+        TrashFile.Head head = file.head(disk, prefix);
+        if (head.snapshot().equals(NextFiles.FIRST)) {
+            snapshot(head);
+        }
     }
 
     /** Returns the state after all entries. */

@@ -167,7 +167,11 @@ public final class NextFiles {
 
     /** Returns the names of the directories with the files from before repartitions. */
     public List<String> oldDirectories() throws IOException {
-        return disk.list("").stream().filter(name -> name.matches(OLD + "\\d+")).toList();
+        return disk.list("").stream().filter(NextFiles::isOldDirectory).toList();
+    }
+
+    public static boolean isOldDirectory(String name) {
+        return name.matches(OLD + "\\d+");
     }
 
     private Optional<Manifest> read(String path) throws IOException {

@@ -6,6 +6,7 @@ import io.ringleader.backup.TrashedReplica;
 import io.ringleader.backup.old.FirstFormats;
 import io.ringleader.backup.old.FirstFormatsNode;
 import io.ringleader.cli.common.ProgressBar;
+import io.ringleader.loop.Reason;
 import io.ringleader.storage.DataDirectory;
 import io.ringleader.storage.trash.Trash;
 import io.ringleader.storage.trash.TrashFile;
@@ -235,20 +236,29 @@ public final class StoppedCluster {
         return owners.iterator().next();
     }
 
-    /** Takes the last removed or replaced replica of each trash, and chooses the most up-to-date of these replicas. */
+    /** Takes the last removed or replaced replica of each trash, and chooses the most up-to-date usable replica. */
     private Optional<Moment> chooseInTrash(List<List<TrashedReplica>> trashes, int partition, PrintWriter terminal) {
         if (beforeFlush > 0) {
             FlushSearch search = new FlushSearch(partition, beforeFlush, terminal);
             trashes.forEach(search::search);
             return search.found(0, false);
         }
-        Optional<TrashedReplica> chosen = trashes.stream()
+        List<TrashedReplica> candidates = trashes.stream()
                 .flatMap(trash -> trash.stream()
                         .filter(replica -> replica.file().partition() == partition && replica.wasGivenUp())
                         .limit(1))
-                .max(Comparator.comparing(TrashedReplica::end));
-        chosen.ifPresent(replica -> terminal.println("Partition " + partition + " is read from " + replica));
-        return chosen.map(Moment::of);
+                .sorted(Comparator.comparing(TrashedReplica::end).reversed())
+                .toList();
+        for (TrashedReplica replica : candidates) {
+            try {
+                replica.requireParent();
+                terminal.println("Partition " + partition + " is read from " + replica);
+                return Optional.of(Moment.of(replica));
+            } catch (IOException e) {
+                terminal.println(replica + " cannot be read, so the backup does not use it: " + Reason.of(e));
+            }
+        }
+        return Optional.empty();
     }
 
     /**

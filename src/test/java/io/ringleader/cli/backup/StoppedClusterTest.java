@@ -17,6 +17,7 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.node.repartition.StockedCluster;
 import io.ringleader.storage.DataDirectory;
+import io.ringleader.store.command.Closure;
 import io.ringleader.store.item.ItemRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -36,6 +37,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
 class StoppedClusterTest {
@@ -237,6 +240,49 @@ class StoppedClusterTest {
         emptyTrash(cluster.disk(1));
 
         assertThatThrownBy(() -> beforeFlush(cluster, 1, 1, 3)).hasMessageContaining("no log with that flush_all");
+    }
+
+    /** Returns a cluster whose nodes have put their stubs into the trash. */
+    private static StockedCluster flushedAsStubs() throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        cluster.repartition();
+        send(cluster, "flush_all");
+        cluster.runMillis(5_000);
+        return cluster;
+    }
+
+    /** Copies the node, and returns its trash, in which all replicas count as removed. */
+    private Path trashOfRemoved(SimCluster cluster, int node) throws IOException {
+        Path trash = copy(cluster, node).resolve("trash");
+        for (String name : trash.toFile().list()) {
+            Files.move(trash.resolve(name), trash.resolve(name.replace("flushed", "removed")));
+        }
+        return trash;
+    }
+
+    @Test
+    void aStubWithoutItsParentYieldsToTheCopyInAnotherTrash() throws IOException, InterruptedException {
+        StockedCluster cluster = flushedAsStubs();
+        paths(cluster.disk(1), "before-ring-2/.*").forEach(cluster.disk(1)::remove);
+        Path orphans = trashOfRemoved(cluster, 1);
+        StoppedCluster stopped = new StoppedCluster(List.of(orphans, trashOfRemoved(cluster, 2)));
+        stopped.backUp(new ByteArrayOutputStream(), new PrintWriter(warnings));
+        assertThat(stopped.missing()).isEmpty();
+        assertThat(warnings.toString())
+                .contains("does not use it", "before-ring-2")
+                .doesNotContain("from " + orphans);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"before-ring-3", "before-ring-3/trash"})
+    void aStubInAnOldTrashFindsItsParentAfterAnotherRepartition(String given) throws IOException, InterruptedException {
+        StockedCluster cluster = flushedAsStubs();
+        cluster.repartition(new Closure(16, false));
+        Path node = copy(cluster, 1);
+        Files.copy(node.resolve("identity"), node.resolve("before-ring-3/identity")); // simulated nodes lack this file
+        assertThat(new StoppedCluster(List.of(node.resolve(given)), 1)
+                        .backUp(new ByteArrayOutputStream(), new PrintWriter(warnings)))
+                .isEqualTo(24);
     }
 
     private static void emptyTrash(MemoryDisk disk) {
