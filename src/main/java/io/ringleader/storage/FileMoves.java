@@ -9,7 +9,9 @@ import io.ringleader.storage.wal.NewestSegment;
 import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Moves files of a stopped node within its data directory, durably. After a crash, the caller moves the remaining files.
@@ -37,12 +39,12 @@ record FileMoves(Disk disk, String occasion) {
                 .toList();
     }
 
-    /** Moves each file to the same path below the directory. */
+    /** Moves each file to the same path below the directory. The caller syncs the moves out of the trash. */
     void moveAside(List<String> paths, String directory) throws IOException {
-        for (String path : paths) {
-            move(path, directory + "/" + path);
-        }
-        syncEarlierMoves(directory);
+        Map<String, String> targets = new LinkedHashMap<>();
+        paths.forEach(path -> targets.put(path, directory + "/" + path));
+        move(targets);
+        syncMoves(directory);
     }
 
     /**
@@ -50,7 +52,7 @@ record FileMoves(Disk disk, String occasion) {
      * its sync: a later power loss would bring this snapshot back, beside a log that does not know the group. The same holds if
      * another program has deleted the snapshot, so this method syncs the directories of all groups.
      */
-    private void syncEarlierMoves(String directory) throws IOException {
+    private void syncMoves(String directory) throws IOException {
         List<String> parents = new ArrayList<>(List.of(WriteAheadLog.DIRECTORY, NodeLoader.SNAPSHOT_DIRECTORY));
         parents.addAll(filesIn(NodeLoader.SNAPSHOT_DIRECTORY));
         for (String parent : parents) {
@@ -68,18 +70,26 @@ record FileMoves(Disk disk, String occasion) {
         }
     }
 
-    void move(String from, String to) throws IOException {
-        String target = NeededFiles.directoryOf(to);
-        Directories.createDurably(disk, target);
-        try {
-            disk.rename(from, to);
-        } catch (OtherDeviceException mounted) {
-            copy(from, to);
-            disk.syncDirectory(target);
-            disk.delete(from);
+    /**
+     * Moves each file to its target. The caller then syncs the directories of the targets, and after them those of the sources.
+     * No sync follows each rename, because clients wait during a switch, and the trash may have thousands of files.
+     */
+    void move(Map<String, String> targets) throws IOException {
+        Directories.createDurably(
+                disk,
+                targets.values().stream()
+                        .map(NeededFiles::directoryOf)
+                        .distinct()
+                        .toList());
+        for (Map.Entry<String, String> each : targets.entrySet()) {
+            try {
+                disk.rename(each.getKey(), each.getValue());
+            } catch (OtherDeviceException mounted) {
+                copy(each.getKey(), each.getValue());
+                disk.syncDirectory(NeededFiles.directoryOf(each.getValue()));
+                disk.delete(each.getKey());
+            }
         }
-        disk.syncDirectory(target);
-        disk.syncDirectory(NeededFiles.directoryOf(from));
     }
 
     /** Copies a file from a disk of its own, such as a disk for the log. A crash may have left a part of the copy. */

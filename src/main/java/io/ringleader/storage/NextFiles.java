@@ -255,13 +255,17 @@ public final class NextFiles {
     }
 
     private void moveSnapshots(Set<Integer> partitions) throws IOException {
+        Map<String, String> targets = new TreeMap<>();
         for (int partition : partitions) {
             if (disk.exists(pathOf(partition))) {
-                moves.move(
+                targets.put(
                         pathOf(partition),
                         SnapshotFiles.pathOf(
                                 NodeLoader.SNAPSHOT_DIRECTORY, new SnapshotFiles.SnapshotId(partition, FIRST)));
             }
         }
+        moves.move(targets);
+        syncGroups();
+        disk.syncDirectory(DIRECTORY);
     }
 }

@@ -115,6 +115,21 @@ class NextFilesTest {
     }
 
     @Test
+    void aFileInTheTrashCostsTheSwitchOnlyItsRename() throws IOException {
+        assertThat(changesOfASwitch(100) - changesOfASwitch(0)).isEqualTo(100);
+    }
+
+    private static long changesOfASwitch(int moreFiles) throws IOException {
+        MemoryDisk disk = oldNode(0, "");
+        for (int i = 0; i < moreFiles; i++) {
+            CheckedText.replace(disk, "trash/" + i, "items\n");
+        }
+        long before = disk.changes();
+        repartition(disk, new Random(0));
+        return disk.changes() - before;
+    }
+
+    @Test
     void aNodeIsReadyOnlyForItsClusterAndWithAllSnapshots() throws IOException {
         MemoryDisk disk = oldNode(0, "");
         NextFiles files = new NextFiles(disk);
