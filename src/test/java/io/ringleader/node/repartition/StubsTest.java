@@ -10,10 +10,14 @@ import io.ringleader.lab.sim.MachineSnapshot;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.persist.Parents;
+import io.ringleader.node.persist.SnapshotKeeper;
 import io.ringleader.raft.Configuration;
 import io.ringleader.storage.NextFiles;
+import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.snapshot.SnapshotWriter;
 import io.ringleader.store.PartitionStore;
+import io.ringleader.store.Stub;
 import io.ringleader.store.command.Closure;
 import java.io.IOException;
 import java.util.List;
@@ -96,6 +100,16 @@ class StubsTest {
         });
         cluster.repartition();
         cluster.requireHealth(8);
+    }
+
+    @Test
+    void aParentInMemoryThatIsNotFinalIsLoadedFromTheFiles() throws InterruptedException, IOException {
+        StockedCluster cluster = withStubs(1);
+        cluster.crash(1);
+        NodeLoader.Seen seen = NodeLoader.inspect(cluster.disk(1));
+        Stub stub = SnapshotKeeper.stubAt(seen.snapshots(), 0, NextFiles.FIRST).orElseThrow();
+        Parents parents = new Parents(cluster.disk(1), List.of(new PartitionStore(stub.parent(), 4)));
+        assertThat(parents.child(stub).itemCount()).isPositive().isEqualTo(stub.items());
     }
 
     @ParameterizedTest
