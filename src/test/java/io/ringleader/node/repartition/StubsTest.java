@@ -252,6 +252,14 @@ class StubsTest {
     }
 
     @Test
+    void aComparisonSkipsAChildThatLacksItems() throws InterruptedException {
+        StockedCluster cluster = withStubs(3);
+        cluster.nodes().forEach(node -> cluster.probe(node).compareReplicas());
+        cluster.runMillis(500);
+        cluster.requireHealth(8);
+    }
+
+    @Test
     void aNodeWithoutItsOldFilesGetsItsReplicasFromTheOtherNodes() throws InterruptedException {
         StockedCluster cluster = withStubs(3);
         cluster.crash(3);
