@@ -67,6 +67,13 @@ class ArchitectureTest {
 
     private static Map<String, List<String>> arrows() {
         Map<String, List<String>> arrows = new LinkedHashMap<>();
+        addServer(arrows);
+        addPrograms(arrows);
+        addLab(arrows);
+        return arrows;
+    }
+
+    private static void addServer(Map<String, List<String>> arrows) {
         arrows.put("loop", List.of());
         arrows.put("mark", List.of());
         arrows.put("invariant", List.of("mark"));
@@ -128,7 +135,10 @@ class ArchitectureTest {
         arrows.put("backup", List.of("loop", "raft", "store", "storage", "net", "config", "node.persist"));
         arrows.put("page", List.of());
         arrows.put("http", List.of("loop", "net", "config", "gateway", "node", "proxy", "page"));
-        List<String> belowCli = List.of(
+    }
+
+    private static void addPrograms(Map<String, List<String>> arrows) {
+        List<String> belowProcess = List.of(
                 "loop",
                 "budget",
                 "ring",
@@ -142,7 +152,9 @@ class ArchitectureTest {
                 "proxy",
                 "backup",
                 "http");
-        arrows.put("cli.common", List.of("loop"));
+        arrows.put("process", belowProcess);
+        List<String> belowCli = and(belowProcess, "process");
+        arrows.put("cli.common", List.of("loop", "process"));
         arrows.put("cli.client", and(belowCli, "recovery", "cli.common"));
         arrows.put("cli.repartition", and(belowCli, "recovery", "cli.common", "cli.client"));
         arrows.put("cli.serve", and(belowCli, "cli.common"));
@@ -156,7 +168,10 @@ class ArchitectureTest {
                 "cli.kubernetes",
                 and(belowCli, "cli.repartition", "cli.common", "cli.client", "cli.admin", "cli.serve"));
         arrows.put("cli", and(belowCli, "recovery", "raft"));
-        arrows.put("embedded", List.of("loop", "config", "node", "cli.serve"));
+        arrows.put("embedded", List.of("loop", "config", "node", "process"));
+    }
+
+    private static void addLab(Map<String, List<String>> arrows) {
         List<String> product = List.copyOf(arrows.keySet());
         arrows.put("lab.linearizability", List.of());
         arrows.put("lab.protocol", List.of("lab.linearizability"));
@@ -164,7 +179,7 @@ class ArchitectureTest {
         arrows.put("lab.trace", List.of("raft", "page"));
         arrows.put("lab.sim", and(product, "lab.linearizability", "lab.protocol", "lab.spec", "lab.trace"));
         arrows.put("lab.simulate", and(product, "lab.sim", "lab.trace"));
-        arrows.put("lab.bench", List.of("loop", "ring", "config", "cli.common"));
+        arrows.put("lab.bench", List.of("loop", "ring", "config", "process", "cli.common"));
         List<String> inTheJar = List.copyOf(arrows.keySet());
         arrows.put("lab.script", List.of("raft", "config", "lab.spec"));
         arrows.put("lab.modelcheck", List.of("raft", "lab.spec", "lab.script"));
@@ -177,10 +192,9 @@ class ArchitectureTest {
         arrows.put("lab.example", List.of("raft", "driver"));
         arrows.put("lab.ringlet", List.of("raft", "driver"));
         arrows.put("lab.browser", List.of());
-        arrows.put("lab.manual", List.of("cli"));
+        arrows.put("lab.manual", List.of("process", "cli"));
         arrows.put("lab.faults", and(inTheJar, "lab.common", "lab.mutants"));
         arrows.put("lab.compare", and(inTheJar, "lab.common", "lab.faults"));
-        return arrows;
     }
 
     private static List<String> and(List<String> some, String... more) {
@@ -214,6 +228,7 @@ class ArchitectureTest {
     private static final Map<String, List<String>> MORE_LIBRARIES = Map.of(
             "net", List.of("javax.crypto..", "jdk.net.."),
             "config", List.of("org.tomlj..", "javax.crypto.."),
+            "process", List.of("com.sun.management.."),
             "cli", List.of("picocli..", "com.google.gson..", "javax.net.ssl..", "com.sun.management.."),
             "http", List.of("io.prometheus..", "com.sun.net.httpserver..", "com.google.gson.."),
             "lab", List.of("picocli..", "org.tomlj..", "org.HdrHistogram..", "javax..", "com.sun..", "org.teavm.."),
@@ -444,6 +459,7 @@ class ArchitectureTest {
                         "io.ringleader.storage.disk.GradualDeletion",
                         "io.ringleader.driver.",
                         "io.ringleader.embedded.",
+                        "io.ringleader.process.",
                         "io.ringleader.cli."))
                 .should()
                 .dependOnClassesThat(THREADS));
@@ -461,6 +477,7 @@ class ArchitectureTest {
                         "io.ringleader.net.tcp.Acceptor",
                         "io.ringleader.driver.",
                         "io.ringleader.embedded.",
+                        "io.ringleader.process.",
                         "io.ringleader.cli."))
                 .should()
                 .accessTargetWhere(describe("it reads a clock", ArchitectureTest::readsAClock)));
@@ -479,6 +496,7 @@ class ArchitectureTest {
                         "io.ringleader.lab.sim.workload.Backups",
                         "io.ringleader.driver.",
                         "io.ringleader.embedded.",
+                        "io.ringleader.process.",
                         "io.ringleader.cli."))
                 .should()
                 .dependOnClassesThat(FILES));
@@ -492,6 +510,7 @@ class ArchitectureTest {
                         "io.ringleader.lab.sim.Terminal",
                         "io.ringleader.driver.",
                         "io.ringleader.embedded.",
+                        "io.ringleader.process.",
                         "io.ringleader.cli."))
                 .should()
                 .dependOnClassesThat(describe("are sockets", ArchitectureTest::isSocket)));
@@ -500,7 +519,7 @@ class ArchitectureTest {
     @Test
     void onlyCommandsWriteToTheTerminal() {
         check(noClasses()
-                .that(notAllowed("io.ringleader.cli."))
+                .that(notAllowed("io.ringleader.process.", "io.ringleader.cli."))
                 .should()
                 .accessTargetWhere(describe(
                         "it is a standard stream",

@@ -1,7 +1,7 @@
 package io.ringleader.cli;
 
 import io.ringleader.cli.common.Subcommand;
-import io.ringleader.cli.common.Version;
+import io.ringleader.process.Version;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IVersionProvider;

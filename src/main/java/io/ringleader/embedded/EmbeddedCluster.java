@@ -1,11 +1,11 @@
 package io.ringleader.embedded;
 
-import io.ringleader.cli.serve.RestartingNode;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigException;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.node.status.NodeFacts;
+import io.ringleader.process.RestartingNode;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.ringleader.lab.bench;
 
 import io.ringleader.cli.common.CommandFailedException;
-import io.ringleader.cli.common.ProcessTimes;
+import io.ringleader.process.ProcessTimes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.ringleader.lab.manual;
 
 import io.ringleader.cli.Main;
-import io.ringleader.cli.common.Version;
+import io.ringleader.process.Version;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

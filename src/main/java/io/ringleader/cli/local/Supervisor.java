@@ -1,8 +1,8 @@
 package io.ringleader.cli.local;
 
 import io.ringleader.cli.local.SupervisedNode.State;
-import io.ringleader.cli.serve.NodeProcess;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.process.NodeProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,6 +1,6 @@
 package io.ringleader.cli.repartition;
 
-import io.ringleader.cli.common.Signals;
+import io.ringleader.process.Signals;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

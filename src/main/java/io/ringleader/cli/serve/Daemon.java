@@ -2,6 +2,7 @@ package io.ringleader.cli.serve;
 
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.loop.Reason;
+import io.ringleader.process.LogOutput;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;

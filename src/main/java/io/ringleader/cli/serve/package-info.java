@@ -1,10 +1,8 @@
 /**
- * The commands serve and proxy, which give one node or proxy its real threads, clocks, sockets and files.
+ * The commands serve and proxy, which check their flags and start a {@code NodeProcess} or a {@code ProxyProcess}.
  *
- * <p>Read {@code ServeCommand} first, then {@code NodeProcess}, which runs the node. {@code Resources},
- * {@code Descriptors} and {@code Threads} fit the node to the heap, the file descriptors and the processors.
- * {@code SingleNode}, {@code ListenOptions}, {@code Daemon} and {@code MemcachedFlags} handle the flags of a node
- * without a configuration file. Read {@code Launch} last, with {@code Machine} and {@code HeapNote}: it chooses the
- * heap before the node starts. {@code ProxyCommand} and {@code ProxyProcess} run a proxy.
+ * <p>Read {@code ServeCommand} first, then {@code ProxyCommand}. {@code SingleNode}, {@code ListenOptions}, {@code Daemon} and
+ * {@code MemcachedFlags} handle the flags of a node without a configuration file. Read {@code Launch} last: it chooses the heap
+ * before the node starts.
  */
 package io.ringleader.cli.serve;

@@ -1,9 +1,12 @@
 package io.ringleader.cli.serve;
 
-import static io.ringleader.cli.serve.Machine.MIB;
+import static io.ringleader.process.Machine.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.HeapLimits;
+import io.ringleader.process.HeapFit;
+import io.ringleader.process.Machine;
+import io.ringleader.process.Sizing;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

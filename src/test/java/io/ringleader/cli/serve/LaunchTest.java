@@ -1,11 +1,15 @@
 package io.ringleader.cli.serve;
 
-import static io.ringleader.cli.serve.Machine.MIB;
+import static io.ringleader.process.Machine.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.budget.SpareHeap;
 import io.ringleader.config.HeapLimits;
 import io.ringleader.config.Limits;
+import io.ringleader.process.HeapNote;
+import io.ringleader.process.Machine;
+import io.ringleader.process.Resources;
+import io.ringleader.process.Sizing;
 import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.disk.FileDisk;
 import java.io.IOException;

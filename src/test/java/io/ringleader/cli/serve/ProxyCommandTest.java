@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.config.CommandOrder;
+import io.ringleader.process.Descriptors;
+import io.ringleader.process.ProxyProcess;
 import io.ringleader.proxy.ProxyListening;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -12,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class ProxyCommandTest {
-    private static ProxyCommand.Checked checked(String... options) {
+    private static ProxyProcess.Arguments checked(String... options) {
         return CommandLine.populateCommand(new ProxyCommand(), options).checked();
     }
 

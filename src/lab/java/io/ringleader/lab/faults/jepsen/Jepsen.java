@@ -1,6 +1,5 @@
 package io.ringleader.lab.faults.jepsen;
 
-import io.ringleader.cli.common.Version;
 import io.ringleader.config.CommandOrder;
 import io.ringleader.config.ReadPolicy.Mode;
 import io.ringleader.lab.common.ManualPage;
@@ -9,6 +8,7 @@ import io.ringleader.lab.faults.jepsen.JepsenRun.Plan;
 import io.ringleader.lab.faults.jepsen.JepsenRun.Result;
 import io.ringleader.lab.faults.namespaces.UnavailableException;
 import io.ringleader.lab.mutants.MutantClasses;
+import io.ringleader.process.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.ringleader.lab.faults.power;
 
-import io.ringleader.cli.serve.RestartingNode;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.ConfigFile;
 import io.ringleader.lab.common.Commands;
 import io.ringleader.lab.faults.power.Flush.Loss;
+import io.ringleader.process.RestartingNode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

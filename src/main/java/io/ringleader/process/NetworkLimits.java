@@ -1,4 +1,4 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import io.ringleader.config.Budgets;
 import io.ringleader.config.Limits;

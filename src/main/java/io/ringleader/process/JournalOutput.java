@@ -1,4 +1,4 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

@@ -1,4 +1,4 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;

@@ -1,4 +1,4 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HeapLimits;

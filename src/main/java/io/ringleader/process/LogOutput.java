@@ -1,4 +1,4 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * lines in memory, and drops further lines. When the log shipper reads again, the log says how many lines were dropped.
  * Any thread may write.
  */
-final class LogOutput extends OutputStream {
+public final class LogOutput extends OutputStream {
     static final int KEPT_MAX_BYTES = 1 << 20;
 
     private static LogOutput installed;
@@ -50,7 +50,7 @@ final class LogOutput extends OutputStream {
     }
 
     /** Waits until all lines are written, but at most a second. Must be called before the process ends. */
-    static void finish() {
+    public static void finish() {
         installed.awaitWritten();
     }
 

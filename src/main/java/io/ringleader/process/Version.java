@@ -1,4 +1,4 @@
-package io.ringleader.cli.common;
+package io.ringleader.process;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import io.ringleader.budget.ItemHeap;
 import io.ringleader.config.ClusterConfig;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * can have fewer clients or items than configured. With higher limits, a node would accept more than it can hold, and
  * crash. The nodes with the other replicas would crash, too, because they store the same items.
  */
-final class Resources {
+public final class Resources {
     private static final Logger log = LoggerFactory.getLogger(Resources.class);
 
     private Resources() {}
@@ -85,7 +85,7 @@ final class Resources {
     }
 
     /** Says which heap a node needs for its data. */
-    static String describe(ItemHeap.TooSmall failure, ClusterConfig written, NodeConfig self) {
+    public static String describe(ItemHeap.TooSmall failure, ClusterConfig written, NodeConfig self) {
         long presentMiB = Runtime.getRuntime().maxMemory() >> 20;
         long heapMiB = heapMiBForData(
                 HeapLimits.of(written, self.id()),
@@ -104,7 +104,7 @@ final class Resources {
      * @param estimatedBytes follows from the size of the files. It is often too high, because the log has removed items, too
      * @param notedBytes see {@link HeapNote}. It must be out of date if the present heap has room for it
      */
-    static long heapMiBForData(HeapLimits limits, long estimatedBytes, long notedBytes, long presentMiB) {
+    public static long heapMiBForData(HeapLimits limits, long estimatedBytes, long notedBytes, long presentMiB) {
         boolean isNoted = notedBytes > limits.fit(presentMiB << 20).itemHeapBytes();
         return limits.heapMiBFor(isNoted ? Math.min(notedBytes, estimatedBytes) : estimatedBytes);
     }

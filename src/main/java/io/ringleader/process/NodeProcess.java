@@ -1,7 +1,6 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import io.ringleader.budget.ItemHeap;
-import io.ringleader.cli.common.Version;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.http.HttpPort;
@@ -214,7 +213,7 @@ public final class NodeProcess implements AutoCloseable {
      * Creates a thread that does not keep the process alive. Otherwise the process would not end if the node cannot
      * start.
      */
-    static Thread daemon(String name, Runnable task) {
+    public static Thread daemon(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;

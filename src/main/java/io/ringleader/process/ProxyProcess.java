@@ -1,7 +1,7 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import io.ringleader.budget.SpareHeap;
-import io.ringleader.cli.common.Version;
+import io.ringleader.config.CommandOrder;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Limits;
 import io.ringleader.config.Schema;
@@ -12,11 +12,13 @@ import io.ringleader.net.tcp.SelectorLoop;
 import io.ringleader.net.tcp.TcpNetwork;
 import io.ringleader.proxy.Proxy;
 import io.ringleader.proxy.ProxyEnvironment;
+import io.ringleader.proxy.ProxyListening;
 import io.ringleader.proxy.ProxyOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -27,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs one proxy in this process, with one loop and real sockets. */
-final class ProxyProcess {
+public final class ProxyProcess {
     private static final Logger log = LoggerFactory.getLogger(ProxyProcess.class);
 
     /** The connections of clients may take 1 / CONNECTIONS_SHARE of the heap. */
@@ -38,6 +40,16 @@ final class ProxyProcess {
 
     /** The proxy stops after this time even if its loop hangs. Kubernetes would kill it after 30 s. */
     private static final long STOP_MAX_SECONDS = 25;
+
+    /** The arguments of the command, after their checks. */
+    public record Arguments(
+            List<HostPort> servers,
+            boolean onlyServers,
+            Optional<String> cluster,
+            Optional<String> zone,
+            ProxyListening listen,
+            CommandOrder order,
+            Optional<HostPort> http) {}
 
     private final Descriptors descriptors = Descriptors.of(Descriptors.maxOfProcess(), PEERS, 0);
     private final ProxyOptions options;
@@ -51,7 +63,7 @@ final class ProxyProcess {
     /** Null if the proxy has no HTTP port. */
     private HttpPort http;
 
-    ProxyProcess(ProxyCommand.Checked given, Map<String, String> passwords) throws IOException {
+    public ProxyProcess(Arguments given, Map<String, String> passwords) throws IOException {
         long heapBytes = Runtime.getRuntime().maxMemory();
         options = new ProxyOptions(
                 given.servers(),
@@ -87,7 +99,7 @@ final class ProxyProcess {
     }
 
     /** Returns how many clients the heap and the descriptors allow, but no more than a node has by default. */
-    static long maxConnections(long heapBytes, Descriptors descriptors) throws IOException {
+    public static long maxConnections(long heapBytes, Descriptors descriptors) throws IOException {
         long wanted =
                 Math.min(Schema.MAX_CONNECTIONS.fallback(), heapBytes / CONNECTIONS_SHARE / SpareHeap.CONNECTION_BYTES);
         if (descriptors.clientsMax(wanted) < 1) {
@@ -109,7 +121,7 @@ final class ProxyProcess {
     }
 
     /** Opens the port for clients last, because only a running loop notices a client that gives up. */
-    void start(Lifetime lifetime) throws IOException {
+    public void start(Lifetime lifetime) throws IOException {
         facts(); // now, because later all descriptors may be in use
         if (httpAddress.isPresent()) {
             ProxySite.Surroundings surroundings = new ProxySite.Surroundings(

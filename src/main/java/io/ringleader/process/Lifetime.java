@@ -1,6 +1,5 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
-import io.ringleader.cli.common.Signals;
 import io.ringleader.loop.LoopFailureHandler;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** How the process of a node or a proxy reacts to signals, and how it ends. */
-final class Lifetime {
+public final class Lifetime {
     private static final Logger log = LoggerFactory.getLogger(Lifetime.class);
 
     /** After a signal, the exit code is this plus the number of the signal, as in shells. */
     private static final int EXIT_BY_SIGNAL = 128;
 
     /** Finishes the commands of the clients. */
-    interface Stop {
+    public interface Stop {
         void run() throws InterruptedException;
     }
 
@@ -45,7 +44,7 @@ final class Lifetime {
      *
      * @param kind "node" or "proxy", for the log
      */
-    static Lifetime begin(String kind, Optional<Path> authFile) {
+    public static Lifetime begin(String kind, Optional<Path> authFile) {
         LogOutput.install();
         Lifetime lifetime = new Lifetime(kind, authFile);
         Map.of("INT", 2, "USR1", 10, "TERM", 15)
@@ -58,17 +57,17 @@ final class Lifetime {
         return lifetime;
     }
 
-    void onServing(Consumer<Map<String, String>> setUsers, Stop stop) {
+    public void onServing(Consumer<Map<String, String>> setUsers, Stop stop) {
         server.complete(new Server(authFile.map(path -> new UsersFile(path, setUsers)), stop));
     }
 
     /** From now on, a changed file of users needs no signal. Call this after {@link #onServing}. */
-    void followUsers(Map<String, String> inUse) {
+    public void followUsers(Map<String, String> inUse) {
         server.join().users.ifPresent(file -> file.follow(inUse));
     }
 
     /** Blocks until the process ends. With {@code exitsWithParent}, the end of standard input ends the process. */
-    void awaitEnd(boolean exitsWithParent) throws InterruptedException {
+    public void awaitEnd(boolean exitsWithParent) throws InterruptedException {
         if (exitsWithParent) {
             NodeProcess.daemon("parent-watch", this::exitAtEndOfInput).start();
         }
@@ -90,7 +89,7 @@ final class Lifetime {
      *
      * @param report logs the name of the loop and the cause, and returns the exit code
      */
-    static LoopFailureHandler haltingAfter(ToIntBiFunction<String, Throwable> report) {
+    public static LoopFailureHandler haltingAfter(ToIntBiFunction<String, Throwable> report) {
         return (loop, cause) -> {
             int exitCode = NodeProcess.EXIT_LOOP_FAILED;
             try {

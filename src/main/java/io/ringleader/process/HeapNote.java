@@ -1,4 +1,4 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import io.ringleader.loop.Reason;
 import java.io.IOException;
@@ -12,11 +12,11 @@ import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code heap} in the directory of a node with {@code -m}. It tells {@link Launch} how much heap the items need at
+ * The file {@code heap} in the directory of a node with {@code -m}. It tells {@code Launch} how much heap the items need at
  * the next start. Suppose an operator lowers {@code -m} from 1024 to 64: the old items must still fit into the heap. Without
  * the file, a node gets the same heap as without {@code -m}.
  */
-final class HeapNote {
+public final class HeapNote {
     private static final String FILE = "heap";
     private static final Pattern TEXT =
             Pattern.compile("ringleader heap, format 1\nthe items need (\\d{1,18}) bytes\n");
@@ -36,14 +36,14 @@ final class HeapNote {
      * @param found what {@link #read} has returned before the node opened the directory
      * @param leastBytes the heap that the items may take with the present {@code -m}
      */
-    HeapNote(Path directory, OptionalLong found, long leastBytes) {
+    public HeapNote(Path directory, OptionalLong found, long leastBytes) {
         this.directory = directory;
         this.leastBytes = leastBytes;
         found.ifPresent(bytes -> write(Math.max(bytes, leastBytes)));
     }
 
     /** Returns 0 for a new directory, and an empty result if the need is unknown. */
-    static OptionalLong read(Path directory) {
+    public static OptionalLong read(Path directory) {
         try {
             Matcher text = TEXT.matcher(Files.readString(directory.resolve(FILE)));
             return text.matches() ? OptionalLong.of(Long.parseLong(text.group(1))) : OptionalLong.empty();
@@ -53,12 +53,12 @@ final class HeapNote {
     }
 
     /** Called by a node without {@code -m}, whose items may grow to any size. */
-    static void delete(Path directory) throws IOException {
+    public static void delete(Path directory) throws IOException {
         Files.deleteIfExists(directory.resolve(FILE));
     }
 
     /** Called every few seconds. A lower need counts only at the next check, when its snapshot is probably on disk. */
-    void update(long neededBytes) {
+    public void update(long neededBytes) {
         long bytes = Math.max(leastBytes, Math.max(neededBytes, lastBytes));
         lastBytes = neededBytes;
         if (Math.abs(bytes - writtenBytes) > writtenBytes / CHANGE_SHARE) {

@@ -1,4 +1,4 @@
-package io.ringleader.cli.common;
+package io.ringleader.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.NodeConfig;
@@ -38,7 +38,7 @@ public final class RestartingNode implements AutoCloseable {
     private volatile boolean hasEnded;
 
     /** The node could not start with its new partitions. The message says why. */
-    static final class Failed extends RuntimeException {
+    public static final class Failed extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         Failed(IOException cause) {
@@ -122,17 +122,17 @@ public final class RestartingNode implements AutoCloseable {
         Optional.ofNullable(running).ifPresent(node -> node.inspect(onDone));
     }
 
-    OptionalLong restartHeapBytes() {
+    public OptionalLong restartHeapBytes() {
         return Optional.ofNullable(running).map(NodeProcess::restartHeapBytes).orElse(OptionalLong.empty());
     }
 
-    synchronized void setUsers(Map<String, String> passwords) {
+    public synchronized void setUsers(Map<String, String> passwords) {
         changedUsers = Optional.of(passwords);
         Optional.ofNullable(running).ifPresent(node -> node.setUsers(passwords));
     }
 
     /** Called when the process ends. It does not wait for a restart, because the next start continues the switch. */
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         hasEnded = true;
         NodeProcess node = running;
         if (node != null) {

@@ -1,4 +1,4 @@
-package io.ringleader.cli.common;
+package io.ringleader.process;
 
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;

@@ -1,4 +1,4 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  *
  * @param memoryBytes {@link Long#MAX_VALUE} if unknown
  */
-record Machine(long memoryBytes) {
-    static final long MIB = 1 << 20;
+public record Machine(long memoryBytes) {
+    public static final long MIB = 1 << 20;
 
     /** Without {@code -m}, the heap takes this share of the memory. The rest is mostly for the page cache. */
     private static final double USUAL_SHARE = 0.6;
@@ -30,7 +30,7 @@ record Machine(long memoryBytes) {
     private static final Pattern TOTAL = Pattern.compile("MemTotal: +(\\d+) kB");
     private static final Pattern SIZE = Pattern.compile("(\\d+)([kmgt]?)", Pattern.CASE_INSENSITIVE);
 
-    static Machine real() {
+    public static Machine real() {
         return read(Path.of("/"), ManagementFactory.getRuntimeMXBean().getInputArguments());
     }
 
@@ -39,7 +39,7 @@ record Machine(long memoryBytes) {
      *
      * @param flags the flags of Java. The last {@code -XX:MaxRAM} is a limit, too
      */
-    static Machine read(Path root, List<String> flags) {
+    public static Machine read(Path root, List<String> flags) {
         long bytes = lastSize(flags, "-XX:MaxRAM=").orElse(Long.MAX_VALUE);
         Matcher total = TOTAL.matcher(text(root.resolve("proc/meminfo")));
         bytes = total.find() ? Math.min(bytes, Long.parseLong(total.group(1)) << 10) : bytes;
@@ -56,7 +56,7 @@ record Machine(long memoryBytes) {
     }
 
     /** Returns the size in the last flag with this beginning, such as {@code -Xms} for {@code -Xms512m}. */
-    static OptionalLong lastSize(List<String> flags, String beginning) {
+    public static OptionalLong lastSize(List<String> flags, String beginning) {
         OptionalLong bytes = OptionalLong.empty();
         for (String flag : flags) {
             Matcher size = SIZE.matcher(flag.startsWith(beginning) ? flag.substring(beginning.length()) : "");
@@ -92,11 +92,11 @@ record Machine(long memoryBytes) {
         return (long) ((processBytes - OUTSIDE_BYTES) * HEAP_SHARE);
     }
 
-    long usualHeapBytes() {
+    public long usualHeapBytes() {
         return Math.min((long) (memoryBytes * USUAL_SHARE), heapWithin(memoryBytes));
     }
 
-    long largestHeapBytes() {
+    public long largestHeapBytes() {
         return Math.min((long) (memoryBytes * LARGEST_SHARE), heapWithin(memoryBytes));
     }
 

@@ -1,4 +1,4 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.ringleader.config.ClusterConfig;
@@ -13,7 +13,7 @@ import java.lang.management.ManagementFactory;
  * @param passing how many of the {@code reserved} descriptors are for files and connections that are open only for a
  *     moment
  */
-record Descriptors(long max, long reserved, long passing) {
+public record Descriptors(long max, long reserved, long passing) {
     /**
      * This many descriptors are reserved for libraries, the log, directories and listening sockets. An idle node in a
      * cluster of three nodes needs about 20 of them.
@@ -43,7 +43,7 @@ record Descriptors(long max, long reserved, long passing) {
     private static final long BEYOND_CLIENTS_MIN = 16;
 
     /** Divides {@code max} descriptors between the clients and everything else on a node with this many peers. */
-    static Descriptors of(long max, int peers, int socketLoops) {
+    public static Descriptors of(long max, int peers, int socketLoops) {
         long passing = Math.min(max / 4, PASSING_MAX);
         return new Descriptors(max, OWN + PER_PEER * peers + PER_SOCKET_LOOP * socketLoops + passing, passing);
     }

@@ -1,7 +1,5 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
-import io.ringleader.cli.common.ProcessTimes;
-import io.ringleader.cli.common.Version;
 import io.ringleader.net.tcp.NetStats;
 import java.lang.management.ManagementFactory;
 import java.util.SortedMap;

@@ -1,4 +1,4 @@
-package io.ringleader.cli.serve;
+package io.ringleader.process;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.config.HeapLimits;
@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param configured the limits before the file descriptors have lowered them
  * @param storedBytes see {@link HeapNote}
  */
-record HeapFit(HeapLimits heap, long heapBytes, Limits configured, Sizing sizing, long storedBytes) {
+public record HeapFit(HeapLimits heap, long heapBytes, Limits configured, Sizing sizing, long storedBytes) {
     /**
      * The heap must have room for this many items of the largest allowed size. While a value is written, there are
      * several copies of it: in messages, in the log and in the store. Also, clients may write several values at once.
@@ -43,7 +43,7 @@ record HeapFit(HeapLimits heap, long heapBytes, Limits configured, Sizing sizing
     }
 
     /** Returns one warning about all lowered limits; empty if the heap is large enough. */
-    Optional<String> warning(Machine machine) {
+    public Optional<String> warning(Machine machine) {
         List<String> lowered = lowered(heap.written(), heap.fit(heapBytes));
         return lowered.isEmpty()
                 ? Optional.empty()
@@ -82,7 +82,7 @@ record HeapFit(HeapLimits heap, long heapBytes, Limits configured, Sizing sizing
 
     private String advice(Machine machine) {
         long heapMiB = sizing == Sizing.LIMITED
-                ? Launch.fullHeapMiB(configured, storedBytes, heap.partitions())
+                ? Sizing.fullHeapMiB(configured, storedBytes, heap.partitions())
                 : Math.max(
                         heap.heapMiBFor(heap.configuredHeapBytes()),
                         asksForConnections() ? heap.heapMiBForConnections() : 0);
