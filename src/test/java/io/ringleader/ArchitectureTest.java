@@ -208,12 +208,12 @@ class ArchitectureTest {
             "gateway.BatchRequest",
             "gateway.BatchResult",
             "gateway.ChangeNotice",
-            "gateway.Durations",
-            "gateway.Fields",
+            "gateway.DurationHistogram",
+            "gateway.FieldCodec",
             "gateway.GatewayLimits",
             "gateway.LockDelays",
             "gateway.LockTimes",
-            "gateway.Servers",
+            "gateway.ServerIds",
             "gateway.SettingsInForce",
             "node.Environment");
 

@@ -18,7 +18,7 @@
  * <ol>
  *   <li><b>Before Java starts,</b> {@code Launch} chooses its size: from {@code -m} and the {@code HeapNote} of the last run, or as
  *       a share of the memory of the {@code Machine}. It tells the node its choice by a {@code Sizing}.
- *   <li><b>At the start,</b> {@code Resources} lets {@code HeapLimits} lower the configured limits until they fit. {@code HeapFit}
+ *   <li><b>At the start,</b> {@code ResourceFit} lets {@code HeapLimits} lower the configured limits until they fit. {@code HeapFit}
  *       tells the operator which heap would be enough. {@code ItemHeap} ends a node whose stored items do not fit.
  *   <li><b>While the node serves,</b> each holder claims bytes from a {@code Budget} before it uses them, and the {@code Ledger} lists
  *       the budgets. {@code Regions} computes how much heap an array takes. {@code Pace} notices a connection that holds memory without

@@ -104,7 +104,7 @@ public record HeapLimits(Limits written, long partitions, int peers, Kind kind) 
             itemMax = Math.max(ITEM_MAX_LEAST_BYTES, Long.highestOneBit(itemMax) - HEADERS_BYTES);
         }
         long ownBytes = itemHeapBytes(itemMax, heapBytes);
-        Budgets budgets = budgets(itemMax, heapBytes);
+        BudgetSizes budgets = budgets(itemMax, heapBytes);
         long spareBytes = ownBytes == 0 ? 0 : budgets.spareHeapBytes(peers);
         // If memory_bytes leaves heap unused, more clients may connect.
         long unusedBytes = written.memoryBytes() == 0 ? 0 : Math.max(0, ownBytes + spareBytes - configuredHeapBytes());
@@ -118,7 +118,7 @@ public record HeapLimits(Limits written, long partitions, int peers, Kind kind) 
         return lowered(itemMax, heapBytes, usualConnections(heapBytes) + more, itemHeap, loanBytes);
     }
 
-    private long keptBytes(Budgets budgets) {
+    private long keptBytes(BudgetSizes budgets) {
         long unsharedBytes = budgets.heapBytes(partitions, peers) - budgets.spareHeapBytes(peers);
         return switch (kind) {
             case DATABASE -> 0;
@@ -137,7 +137,7 @@ public record HeapLimits(Limits written, long partitions, int peers, Kind kind) 
         return Math.min(written.maxConnections(), heapBytes / HEAP_PER_CONNECTION_BYTES);
     }
 
-    private Budgets budgets(long itemMax, long heapBytes) {
+    private BudgetSizes budgets(long itemMax, long heapBytes) {
         return lowered(itemMax, heapBytes, usualConnections(heapBytes), 0, 0).budgets();
     }
 

@@ -5,7 +5,7 @@
  *
  * <p>Read {@code Schema} first, with {@code Setting} and {@code Settings}. Then read {@code ConfigFile}, which reads
  * the values with {@code TableReader}, checks them with {@code Checks}, and returns a {@code ClusterConfig}.
- * {@code Limits}, {@code Budgets} and {@code HeapLimits} derive the limits of a node. Read {@code ClusterRecord} last,
+ * {@code Limits}, {@code BudgetSizes} and {@code HeapLimits} derive the limits of a node. Read {@code ClusterRecord} last,
  * with its parts {@code RingRecord} and {@code ClusterSettings}, which an operator changes with a {@code RingOrder} and
  * a {@code SettingsOrder}.
  */

@@ -1,6 +1,6 @@
 package io.ringleader.http;
 
-import io.ringleader.gateway.Durations.Histogram;
+import io.ringleader.gateway.DurationHistogram.Histogram;
 import io.ringleader.node.status.NodeFacts;
 import io.ringleader.node.status.ReplicaFacts;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.ringleader.http;
 
-import io.ringleader.gateway.Durations;
+import io.ringleader.gateway.DurationHistogram;
 import io.ringleader.node.status.LinkFacts;
 import io.ringleader.node.status.NodeFacts;
 import io.ringleader.node.status.ReplicaFacts;
@@ -30,9 +30,9 @@ final class LiveFeed {
             long wallMillis,
             String trouble,
             List<NodeFacts.Other> others,
-            Durations.Histogram reads,
+            DurationHistogram.Histogram reads,
             long localReads,
-            Durations.Histogram writes,
+            DurationHistogram.Histogram writes,
             NodeFacts.Items items,
             List<NodeFacts.Queue> queues,
             NodeFacts.Disk disk,

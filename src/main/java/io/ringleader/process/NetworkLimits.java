@@ -1,6 +1,6 @@
 package io.ringleader.process;
 
-import io.ringleader.config.Budgets;
+import io.ringleader.config.BudgetSizes;
 import io.ringleader.config.Limits;
 import io.ringleader.loop.Clock;
 import io.ringleader.memcached.ProtocolLimits;
@@ -25,7 +25,7 @@ final class NetworkLimits {
      * for all output buffers, which are outside the heap, is only a last defence.
      */
     static NetLimits forClients(Limits limits, long commandMillis, int connectionsBeyondClients) {
-        Budgets budgets = limits.budgets();
+        BudgetSizes budgets = limits.budgets();
         int requestMaxBytes =
                 ProtocolLimits.ofItemMaxBytes((int) limits.itemMaxBytes()).requestMaxBytes();
         long outputMaxBytes = limits.connectionOutputMaxBytes() + limits.itemMaxBytes() + (128 << 10);

@@ -84,7 +84,7 @@ public final class NodeProcess implements AutoCloseable {
             Environment.Restart restart)
             throws IOException {
         Descriptors descriptors = descriptors(written);
-        ClusterConfig config = Resources.fit(written, self, descriptors);
+        ClusterConfig config = ResourceFit.fit(written, self, descriptors);
         DataDirectory directory = DataDirectory.open(self.data(), config.name(), self.id(), new SecureRandom());
         try {
             return Healing.start(
@@ -93,7 +93,7 @@ public final class NodeProcess implements AutoCloseable {
                     SystemClock.INSTANCE,
                     () -> new NodeProcess(config, self, descriptors, directory, isAlone, onFailure, restart));
         } catch (ItemHeap.TooSmall e) {
-            throw new IOException(Resources.describe(e, written, self), e);
+            throw new IOException(ResourceFit.describe(e, written, self), e);
         } catch (IOException e) {
             directory.close();
             throw e;
@@ -194,8 +194,8 @@ public final class NodeProcess implements AutoCloseable {
                 threads(config).socketLoops());
     }
 
-    private static Threads threads(ClusterConfig config) {
-        return Threads.of(config.limits(), Runtime.getRuntime().availableProcessors());
+    private static ThreadCounts threads(ClusterConfig config) {
+        return ThreadCounts.of(config.limits(), Runtime.getRuntime().availableProcessors());
     }
 
     /**

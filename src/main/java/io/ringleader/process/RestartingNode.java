@@ -73,7 +73,7 @@ public final class RestartingNode implements AutoCloseable {
 
             @Override
             public Optional<String> obstacle(RingRecord next, long itemHeapBytes) {
-                return Resources.obstacle(
+                return ResourceFit.obstacle(
                         config,
                         self.id(),
                         next,

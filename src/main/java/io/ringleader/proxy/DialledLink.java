@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ringleader.config.HostPort;
 import io.ringleader.gateway.BatchRequest;
 import io.ringleader.gateway.BatchResult;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.gateway.link.LinkCodec;
 import io.ringleader.gateway.link.LinkFrames;
 import io.ringleader.gateway.link.LinkMessage;
@@ -190,7 +190,7 @@ final class DialledLink implements ConnectionHandler, LinkFrames.Receiver {
 
     @Override
     public void onMessage(ByteBuffer bytes) {
-        LinkMessage message = LinkCodec.readOfNode(node == null ? Servers.NO_NODE : node.id(), bytes);
+        LinkMessage message = LinkCodec.readOfNode(node == null ? ServerIds.NO_NODE : node.id(), bytes);
         if (message instanceof LinkMessage.Described described) {
             node = described.node();
         } else if (node == null) {

@@ -1,7 +1,7 @@
 package io.ringleader.proxy;
 
 import io.ringleader.config.HostPort;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.gateway.link.FrameBuffers;
 import io.ringleader.gateway.link.LinkFrames;
 import io.ringleader.gateway.link.NodeDescription;
@@ -54,7 +54,7 @@ final class Dialler {
         long searchPauseNanos = REDIAL_NANOS;
 
         /** The node that has last answered here. */
-        int node = Servers.NO_NODE;
+        int node = ServerIds.NO_NODE;
 
         String failure = "no answer yet";
         boolean isRefused;
@@ -270,7 +270,7 @@ final class Dialler {
 
     /** Closes a link to a node of another cluster. */
     void rejectStranger(DialledLink link) {
-        targets.get(link.address).node = Servers.NO_NODE;
+        targets.get(link.address).node = ServerIds.NO_NODE;
         link.close("it belongs to another cluster, whose name is " + link.clusterName());
     }
 
@@ -289,7 +289,7 @@ final class Dialler {
         if (link.failedWith(Greeting.Failure.WRONG_LOGIN)) {
             target.refusedLogin = link.sentLogin();
         } else if (link.failedWith(Greeting.Failure.STRANGER)) {
-            target.node = Servers.NO_NODE;
+            target.node = ServerIds.NO_NODE;
         }
         boolean wasAdopted = link.node() != null && byNode.remove(link.node().id(), link);
         if (wasAdopted) {

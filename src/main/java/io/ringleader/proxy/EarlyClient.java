@@ -1,9 +1,9 @@
 package io.ringleader.proxy;
 
 import io.ringleader.config.Schema;
+import io.ringleader.gateway.session.AbandonDetector;
 import io.ringleader.gateway.session.ClientSession;
 import io.ringleader.gateway.session.ClientStats;
-import io.ringleader.gateway.session.Departure;
 import io.ringleader.gateway.session.StopDetector;
 import io.ringleader.loop.Clock;
 import io.ringleader.memcached.InputPreview;
@@ -136,11 +136,11 @@ final class EarlyClient implements ConnectionHandler, StopDetector.Client {
         }
     }
 
-    /** Drops the commands of a client that has given up, by the rule of {@link Departure}. */
+    /** Drops the commands of a client that has given up, by the rule of {@link AbandonDetector}. */
     @Override
     public boolean onInputEnded() {
         isEnding = true;
-        return sinceNanos.isPresent() && waitedNanos() < Departure.WAIT_NANOS;
+        return sinceNanos.isPresent() && waitedNanos() < AbandonDetector.WAIT_NANOS;
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.ringleader.proxy;
 
-import io.ringleader.gateway.Durations;
+import io.ringleader.gateway.DurationHistogram;
 import io.ringleader.gateway.session.ClientStats;
 import java.util.List;
 import java.util.Map;
@@ -23,5 +23,5 @@ public record ProxyFacts(
         int refusedLinks,
         List<ClientStats.Commands> commands,
         Map<String, Long> counters,
-        Durations.Histogram reads,
-        Durations.Histogram writes) {}
+        DurationHistogram.Histogram reads,
+        DurationHistogram.Histogram writes) {}

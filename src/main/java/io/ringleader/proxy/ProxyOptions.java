@@ -1,6 +1,6 @@
 package io.ringleader.proxy;
 
-import io.ringleader.config.Budgets;
+import io.ringleader.config.BudgetSizes;
 import io.ringleader.config.CommandOrder;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Limits;
@@ -101,7 +101,7 @@ public record ProxyOptions(
 
     Limits limits(long itemMaxBytes) {
         long buffersBytes = Math.min(CLIENT_BUFFERS_MAX_BYTES, heapBytes / 4);
-        long transactionBytes = Budgets.TRANSACTION_VALUES * 3 / 2 * itemMaxBytes;
+        long transactionBytes = BudgetSizes.TRANSACTION_VALUES * 3 / 2 * itemMaxBytes;
         return Limits.usual(0, itemMaxBytes, maxConnections)
                 .with(Schema.CLIENT_BUFFERS, buffersBytes)
                 .with(Limits.Size.TRANSACTION_QUEUE, Math.max(buffersBytes / 4, transactionBytes));

@@ -1,7 +1,7 @@
 package io.ringleader.proxy;
 
 import io.ringleader.gateway.session.ClientStats;
-import io.ringleader.gateway.session.NodeCommands;
+import io.ringleader.gateway.session.NodeOnlyCommands;
 import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Failure;
 import io.ringleader.memcached.Protocol;
@@ -118,7 +118,7 @@ final class RefusingHandler implements RequestHandler {
 
     @Override
     public void administer(Administration command) {
-        TextReplies.serverError(command instanceof Administration.Link ? NodeCommands.NO_CHAINS : reason, out);
+        TextReplies.serverError(command instanceof Administration.Link ? NodeOnlyCommands.NO_CHAINS : reason, out);
         mustClose = true;
     }
 

@@ -90,11 +90,11 @@ final class ControlCommands {
     }
 
     /** Returns the result of a batch together with the digests that the batch has contained or asked for. */
-    Applied moveDigestsTo(Applied applied) {
+    AppliedEntry moveDigestsTo(AppliedEntry applied) {
         if (!isDigestWanted && digests.isEmpty()) {
             return applied;
         }
-        Applied complete = applied.withDigests(isDigestWanted, List.copyOf(digests));
+        AppliedEntry complete = applied.withDigests(isDigestWanted, List.copyOf(digests));
         isDigestWanted = false;
         digests.clear();
         return complete;
@@ -106,7 +106,7 @@ final class ControlCommands {
 
     // ---- evictions and gaps in the cas ids, which the leader puts into batches of its own
 
-    Applied executeForLeader(BatchReader batch) {
+    AppliedEntry executeForLeader(BatchReader batch) {
         CommandReader command = batch.commands();
         while (!items.isClosed() && command.next()) {
             if (command.op() == Op.RAISE_CAS) {
@@ -119,7 +119,7 @@ final class ControlCommands {
                 evict(command);
             }
         }
-        return Applied.NO_RESULTS;
+        return AppliedEntry.NO_RESULTS;
     }
 
     /**

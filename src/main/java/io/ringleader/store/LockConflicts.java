@@ -44,7 +44,7 @@ final class LockConflicts {
      *
      * @param answeredBefore how many commands come before the blocked command
      */
-    Applied waitOrRefuse(int channelId, CommandReader command, int answeredBefore, ByteWriter results) {
+    AppliedEntry waitOrRefuse(int channelId, CommandReader command, int answeredBefore, ByteWriter results) {
         int answered = answeredBefore;
         do {
             if (ControlCommands.includes(command)) {
@@ -57,13 +57,13 @@ final class LockConflicts {
                     transactions.reserveForOldProxy(command.keyHash());
                 }
                 counters.count(Counter.WAITS_FOR_LOCKS);
-                return Applied.stoppedAtLock(answered, hashOfKey(command));
+                return AppliedEntry.stoppedAtLock(answered, hashOfKey(command));
             } else {
                 ResultWriter.code(results, Result.LOCKED);
             }
             answered++;
         } while (command.next());
-        return Applied.executed(answered);
+        return AppliedEntry.executed(answered);
     }
 
     /** No command of a client puts such a read into the log. */
@@ -72,7 +72,7 @@ final class LockConflicts {
     }
 
     /** Stops a batch of reads before a blocked read, or refuses only this read. */
-    void waitOrRefuse(CommandReader command, long nowMillis, Served served) {
+    void waitOrRefuse(CommandReader command, long nowMillis, ServedReads served) {
         if (mayWait(command, Math.max(nowMillis, items.timeMillis()))) {
             counters.count(Counter.WAITS_FOR_LOCKS);
             served.stopAtLock(command.keyHash());

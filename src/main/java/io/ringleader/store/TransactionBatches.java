@@ -22,7 +22,7 @@ final class TransactionBatches {
         this.prefetch = prefetch;
     }
 
-    Applied execute(BatchReader batch, ByteWriter results) {
+    AppliedEntry execute(BatchReader batch, ByteWriter results) {
         prefetch(batch.commands());
         long lackingBytes = 0;
         CommandReader command = batch.commands();
@@ -39,7 +39,7 @@ final class TransactionBatches {
             }
             transactions.serveQueue(); // before the next PREPARE of this batch can take a key that has become free
         }
-        return Applied.lacking(batch.commandCount(), lackingBytes);
+        return AppliedEntry.lacking(batch.commandCount(), lackingBytes);
     }
 
     private static boolean beginsChange(byte op) {

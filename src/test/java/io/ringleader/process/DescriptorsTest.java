@@ -32,9 +32,9 @@ class DescriptorsTest {
         Descriptors few = Descriptors.of(1_024, 2, 0);
         long needed = few.needed(next.partitions());
 
-        assertThat(Resources.obstacle(config, 1, next, 0, few, 4L << 30).orElseThrow())
+        assertThat(ResourceFit.obstacle(config, 1, next, 0, few, 4L << 30).orElseThrow())
                 .contains("needs " + needed, "ulimit -n");
-        assertThat(Resources.obstacle(config, 1, next, 0, Descriptors.of(needed, 2, 0), 4L << 30))
+        assertThat(ResourceFit.obstacle(config, 1, next, 0, Descriptors.of(needed, 2, 0), 4L << 30))
                 .isEmpty();
     }
 

@@ -33,8 +33,8 @@ public final class Participant {
 
     public PartitionStore store;
     public byte[] lastEntry;
-    Applied lastApplied;
-    public Served lastServed;
+    AppliedEntry lastApplied;
+    public ServedReads lastServed;
     private final ByteWriter results = new ByteWriter();
     private long nowMillis = StoreDriver.START_MILLIS;
     private long partitionMaxBytes = 1 << 20;

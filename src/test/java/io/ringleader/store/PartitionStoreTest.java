@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.lab.sim.RetainedHeap;
-import io.ringleader.store.Applied.Outcome;
+import io.ringleader.store.AppliedEntry.Outcome;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.CommandBatch;
 import io.ringleader.store.command.MalformedBytesException;

@@ -142,7 +142,7 @@ class SplitPropertyTest {
         }
     }
 
-    private static Applied.Outcome apply(PartitionStore store, byte[] entry) {
+    private static AppliedEntry.Outcome apply(PartitionStore store, byte[] entry) {
         return store.apply(store.appliedIndex() + 1, entry, new ByteWriter()).outcome();
     }
 

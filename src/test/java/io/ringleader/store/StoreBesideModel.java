@@ -2,7 +2,7 @@ package io.ringleader.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.Applied.Outcome;
+import io.ringleader.store.AppliedEntry.Outcome;
 import io.ringleader.store.LogOfSteps.LogEntry;
 import io.ringleader.store.command.ByteWriter;
 import java.util.List;

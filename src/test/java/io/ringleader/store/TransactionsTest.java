@@ -190,7 +190,7 @@ class TransactionsTest {
         byte[] entry = Command.stamped(batch, here.nowMillis());
         for (int times = 0; times < 2; times++) {
             ByteWriter results = new ByteWriter();
-            Applied applied = here.store.apply(here.store.appliedIndex() + 1, entry, results);
+            AppliedEntry applied = here.store.apply(here.store.appliedIndex() + 1, entry, results);
             assertThat(Results.decode(results)).containsExactly("NOT_FOUND");
             assertThat(applied.answered()).isEqualTo(1);
         }

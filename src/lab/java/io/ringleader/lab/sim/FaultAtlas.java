@@ -1,7 +1,7 @@
 package io.ringleader.lab.sim;
 
 import io.ringleader.config.RingRecord;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
@@ -116,9 +116,9 @@ public final class FaultAtlas {
 
     private boolean isEnough(int partition, List<Long> half, IntPredicate nodes) {
         long whole = half.stream()
-                .filter(server -> nodes.test(Servers.nodeOf(server))
+                .filter(server -> nodes.test(ServerIds.nodeOf(server))
                         && isThere(partition, server)
-                        && isReadable(Servers.nodeOf(server)))
+                        && isReadable(ServerIds.nodeOf(server)))
                 .count();
         return 2 * whole > half.size();
     }
@@ -136,7 +136,7 @@ public final class FaultAtlas {
     // ---- what is damaged
 
     private boolean isThere(int partition, long server) {
-        int node = Servers.nodeOf(server);
+        int node = ServerIds.nodeOf(server);
         Raft raft = cluster.rafts(node).get(partition);
         return cluster.nodes().contains(node) && raft != null && raft.id() == server;
     }
@@ -167,7 +167,7 @@ public final class FaultAtlas {
             int of = partition;
             if (halves(partition).stream()
                     .flatMap(List::stream)
-                    .anyMatch(server -> Servers.nodeOf(server) == node && !isThere(of, server))) {
+                    .anyMatch(server -> ServerIds.nodeOf(server) == node && !isThere(of, server))) {
                 return false;
             }
         }
@@ -222,7 +222,7 @@ public final class FaultAtlas {
             int of = partition;
             Set<List<Long>> halves = halves(partition);
             boolean isEnough = halves.stream()
-                    .filter(half -> half.stream().anyMatch(server -> Servers.nodeOf(server) == node))
+                    .filter(half -> half.stream().anyMatch(server -> ServerIds.nodeOf(server) == node))
                     .allMatch(half -> isEnough(of, half, other -> other != node));
             if (halves.isEmpty() || !isEnough) {
                 return false;

@@ -2,7 +2,7 @@ package io.ringleader.lab.sim;
 
 import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.RingRecord;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
@@ -70,6 +70,6 @@ record Placement(SimCluster cluster) {
     }
 
     private static Set<Integer> nodes(Configuration configuration) {
-        return Set.copyOf(configuration.voters().stream().map(Servers::nodeOf).toList());
+        return Set.copyOf(configuration.voters().stream().map(ServerIds::nodeOf).toList());
     }
 }

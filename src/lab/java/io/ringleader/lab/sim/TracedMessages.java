@@ -1,6 +1,6 @@
 package io.ringleader.lab.sim;
 
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.lab.trace.TraceEvent;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.Message;
@@ -52,7 +52,7 @@ final class TracedMessages {
     void sent(int partition, int from, Effects.ChunkToSend chunk) {
         String text = chunkText(chunk.snapshot(), chunk.offset());
         sent(
-                new Lane(partition, from, Servers.nodeOf(chunk.to()), Queue.CHUNK),
+                new Lane(partition, from, ServerIds.nodeOf(chunk.to()), Queue.CHUNK),
                 Message.InstallSnapshot.class.getSimpleName(),
                 chunk.term(),
                 text,
@@ -113,7 +113,7 @@ final class TracedMessages {
     }
 
     private static Lane laneOf(int partition, Message message) {
-        return new Lane(partition, Servers.nodeOf(message.from()), Servers.nodeOf(message.to()), queueOf(message));
+        return new Lane(partition, ServerIds.nodeOf(message.from()), ServerIds.nodeOf(message.to()), queueOf(message));
     }
 
     private static Queue queueOf(Message message) {

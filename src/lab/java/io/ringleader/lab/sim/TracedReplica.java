@@ -1,6 +1,6 @@
 package io.ringleader.lab.sim;
 
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.lab.trace.TraceEvent;
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.Effects;
@@ -53,7 +53,7 @@ final class TracedReplica implements StepObserver {
                 machine.id,
                 partition,
                 raft.term(),
-                Servers.nodeOf(raft.votedFor()),
+                ServerIds.nodeOf(raft.votedFor()),
                 snapshot.index(),
                 snapshot.term(),
                 raft.lastIndex()));
@@ -75,7 +75,7 @@ final class TracedReplica implements StepObserver {
                     partition,
                     change.term(),
                     change.role(),
-                    Servers.nodeOf(change.leader()),
+                    ServerIds.nodeOf(change.leader()),
                     change.reason()));
         }
         tellDurables(pending);
@@ -93,7 +93,7 @@ final class TracedReplica implements StepObserver {
             long now = tracing.nowNanos();
             if (durable instanceof HardState state) {
                 tracing.record(new TraceEvent.TermChanged(
-                        now, machine.id, partition, state.term(), Servers.nodeOf(state.votedFor())));
+                        now, machine.id, partition, state.term(), ServerIds.nodeOf(state.votedFor())));
             } else if (durable instanceof SnapshotPoint point) {
                 tracing.record(
                         point.equals(pending.restore())

@@ -35,7 +35,7 @@ public final class ClusterReport {
     private static final long MIB = 1 << 20;
 
     private final NodePoll poll;
-    private final Clusters clusters;
+    private final ClusterChoice clusters;
     /** The reports as the nodes have sent them. */
     private final List<NodeReport> answers;
     /** The nodes to list. The nodes of an unrelated cluster count as down. */
@@ -62,7 +62,7 @@ public final class ClusterReport {
 
     /** @param file the ring in the configuration file; empty if there is no file */
     public ClusterReport(NodePoll poll, Optional<RingRecord> file) {
-        clusters = new Clusters(poll.reports());
+        clusters = new ClusterChoice(poll.reports());
         List<NodeReport> asked = clusters.counted();
         List<NodeReport> strangers = clusters.strangers();
         this.poll = strangers.isEmpty() ? poll : NodePoll.of(asked);

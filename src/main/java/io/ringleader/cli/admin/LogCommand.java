@@ -2,7 +2,7 @@ package io.ringleader.cli.admin;
 
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.Subcommand;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.loop.Reason;
 import io.ringleader.storage.disk.FileDisk;
 import io.ringleader.storage.wal.LogListing;
@@ -95,7 +95,7 @@ public final class LogCommand extends Subcommand {
                 line(
                         record,
                         "term " + record.term()
-                                + (record.index() == 0 ? "" : ", votes for node " + Servers.nodeOf(record.index())));
+                                + (record.index() == 0 ? "" : ", votes for node " + ServerIds.nodeOf(record.index())));
             case SNAPSHOT -> line(record, record.index() == 0 ? "no snapshot yet" : "snapshot up to " + entry);
             case CREATED -> line(record, "replica begins: " + voters(record));
             case DELETED -> line(record, "replica has ended");
@@ -112,7 +112,7 @@ public final class LogCommand extends Subcommand {
     }
 
     private static List<Integer> nodes(List<Long> servers) {
-        return servers.stream().map(Servers::nodeOf).sorted().toList();
+        return servers.stream().map(ServerIds::nodeOf).sorted().toList();
     }
 
     private String commands(byte[] payload) {

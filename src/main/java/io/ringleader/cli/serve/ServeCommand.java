@@ -20,7 +20,7 @@ import io.ringleader.process.HeapNote;
 import io.ringleader.process.Lifetime;
 import io.ringleader.process.LogOutput;
 import io.ringleader.process.NodeProcess;
-import io.ringleader.process.Resources;
+import io.ringleader.process.ResourceFit;
 import io.ringleader.process.RestartingNode;
 import io.ringleader.process.Version;
 import io.ringleader.storage.disk.DamagedFileException;
@@ -248,7 +248,7 @@ public final class ServeCommand extends Subcommand {
             return 1;
         }
         if (cause instanceof ItemHeap.TooSmall tooSmall) {
-            log().error("Node {} cannot go on. {}", self.id(), Resources.describe(tooSmall, config, self));
+            log().error("Node {} cannot go on. {}", self.id(), ResourceFit.describe(tooSmall, config, self));
             return 1;
         }
         log().error(

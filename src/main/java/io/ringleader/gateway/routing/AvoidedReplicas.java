@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * <ol>
  *   <li>A batch avoids a node that has not answered it, for the time of one attempt.
- *   <li>The reads of a partition avoid the {@linkplain Routes#nearReplica near replica} that has not served a read, for the same time.
+ *   <li>The reads of a partition avoid the {@linkplain DetourTable#nearReplica near replica} that has not served a read, for the same time.
  *   <li>A proxy then also avoids all followers on that node, for a multiple of the time that the read has lost. Suppose the node
  *       lags: otherwise a client that reads all partitions in turn would lose this time with each read.
  * </ol>

@@ -3,7 +3,7 @@ package io.ringleader.gateway.routing;
 import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -36,27 +36,27 @@ final class BatchAttempts {
     long requestId;
 
     /**
-     * The ids of earlier requests with the same bytes that have no result, see {@link Requests}. The value is the target if
-     * the request went there directly and timed out; otherwise {@code Servers.NO_NODE}.
+     * The ids of earlier requests with the same bytes that have no result, see {@link InFlightRequests}. The value is the target if
+     * the request went there directly and timed out; otherwise {@code ServerIds.NO_NODE}.
      */
     private final Map<Long, Integer> earlier = new HashMap<>();
     /** The value in {@link #earlier} of the request that was answered last. */
     int lateTarget;
 
     int target;
-    /** Only for reads: whether the batch was sent to a {@linkplain Routes#nearReplica near replica}, not to the leader. */
+    /** Only for reads: whether the batch was sent to a {@linkplain DetourTable#nearReplica near replica}, not to the leader. */
     boolean atNearReplica;
     /** Whether a proxy has chosen the near replica, see {@link #isInZone}. */
     private boolean isOfProxy;
     /**
-     * The node that passes the batch on to {@link #target}; {@code Servers.NO_NODE} if this gateway sends the batch
+     * The node that passes the batch on to {@link #target}; {@code ServerIds.NO_NODE} if this gateway sends the batch
      * directly.
      */
     int via;
     /** Whether this attempt goes to an unreachable leader, through the node that has named this leader. */
     boolean followsHint;
-    /** The relay of the next attempt if it {@link #followsHint}; otherwise {@code Servers.NO_NODE}. */
-    int hintedRelay = Servers.NO_NODE;
+    /** The relay of the next attempt if it {@link #followsHint}; otherwise {@code ServerIds.NO_NODE}. */
+    int hintedRelay = ServerIds.NO_NODE;
     /** How many of the attempts went to a node that another node had named as the leader. */
     int hints;
 
@@ -76,8 +76,8 @@ final class BatchAttempts {
         requestId = id;
         target = node;
         via = relay;
-        followsHint = hintedRelay != Servers.NO_NODE;
-        hintedRelay = Servers.NO_NODE;
+        followsHint = hintedRelay != ServerIds.NO_NODE;
+        hintedRelay = ServerIds.NO_NODE;
         sentNanos = nowNanos;
         waitingSinceNanos = nowNanos;
         retryNanos = Long.MAX_VALUE;
@@ -87,7 +87,7 @@ final class BatchAttempts {
     /** Called when a request has got a result. Returns whether it is the request of the present attempt. */
     boolean onResult(long id) {
         if (id != requestId) {
-            lateTarget = earlier.getOrDefault(id, Servers.NO_NODE);
+            lateTarget = earlier.getOrDefault(id, ServerIds.NO_NODE);
             earlier.remove(id);
             return false;
         }
@@ -136,7 +136,7 @@ final class BatchAttempts {
     }
 
     boolean isFirstAndDirect() {
-        return isFirst() && via == Servers.NO_NODE;
+        return isFirst() && via == ServerIds.NO_NODE;
     }
 
     // ---- an attempt fails
@@ -144,7 +144,7 @@ final class BatchAttempts {
     /** Prepares another attempt. The partition may have applied the batch, or may still apply it. */
     void giveUp(String error) {
         expect(requestId != 0, "only an open attempt is given up");
-        earlier.putIfAbsent(requestId, Servers.NO_NODE);
+        earlier.putIfAbsent(requestId, ServerIds.NO_NODE);
         requestId = 0;
         uncertain = true;
         lastError = error;
@@ -152,7 +152,7 @@ final class BatchAttempts {
 
     /** Like {@link #giveUp}, if the target may only be slow. */
     void timeOut(String error) {
-        earlier.put(requestId, via == Servers.NO_NODE ? target : Servers.NO_NODE);
+        earlier.put(requestId, via == ServerIds.NO_NODE ? target : ServerIds.NO_NODE);
         giveUp(error);
     }
 
@@ -190,7 +190,7 @@ final class BatchAttempts {
 
     /** Returns the node to which this gateway has sent the last request: the relay, or otherwise the target. */
     int firstHop() {
-        return via == Servers.NO_NODE ? target : via;
+        return via == ServerIds.NO_NODE ? target : via;
     }
 
     /** Chooses the target of the next attempt. */

@@ -9,11 +9,11 @@ import java.util.List;
 
 /** Gives errors to the handlers of commands that have timed out, that were refused, or that their clients have given up. */
 final class BatchFailures {
-    private final Routes routes;
+    private final DetourTable routes;
     private final Clock clock;
     private final RouterSettings settings;
 
-    BatchFailures(Routes routes, Clock clock, RouterSettings settings) {
+    BatchFailures(DetourTable routes, Clock clock, RouterSettings settings) {
         this.routes = routes;
         this.clock = clock;
         this.settings = settings;
@@ -39,7 +39,7 @@ final class BatchFailures {
     void dropIgnoredReads(Batch rest) {
         if (!rest.queue.write && rest.unanswered().stream().anyMatch(Batch.Waiting::isIgnored)) {
             Marks.reached("reads whose results have no room are dropped");
-            for (SteppingAside.Command each : rest.aside.takeCommands(Batch.Waiting::isIgnored)) {
+            for (BatchSplitter.Command each : rest.aside.takeCommands(Batch.Waiting::isIgnored)) {
                 each.client().onDropped(each.waiting().slot());
             }
         }
@@ -63,9 +63,9 @@ final class BatchFailures {
 
     /** Fails the deferred commands that have timed out between two tries. */
     void expireDeferred(PartitionQueue queue, long nowNanos, String reason) {
-        for (SteppingAside.Command late : queue.deferred.takeLate(nowNanos, settings)) {
+        for (BatchSplitter.Command late : queue.deferred.takeLate(nowNanos, settings)) {
             failAll(
-                    SteppingAside.batchOf(queue, List.of(late), settings),
+                    BatchSplitter.batchOf(queue, List.of(late), settings),
                     "earlier commands for it are still waiting (" + reason + ")");
         }
     }

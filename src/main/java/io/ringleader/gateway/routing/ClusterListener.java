@@ -5,7 +5,7 @@ package io.ringleader.gateway.routing;
  */
 public interface ClusterListener {
     /**
-     * Called when the partition has a new leader. {@code leader} is {@code Servers.NO_NODE} if the partition has no
+     * Called when the partition has a new leader. {@code leader} is {@code ServerIds.NO_NODE} if the partition has no
      * leader now.
      */
     default void onLeader(int partition, int leader) {}

@@ -2,7 +2,7 @@ package io.ringleader.gateway.routing;
 
 import static io.ringleader.invariant.Invariant.expect;
 
-import io.ringleader.gateway.routing.SteppingAside.Command;
+import io.ringleader.gateway.routing.BatchSplitter.Command;
 import io.ringleader.loop.Clock;
 import io.ringleader.mark.Marks;
 import io.ringleader.store.command.ChannelIds;
@@ -338,7 +338,7 @@ final class DeferredCommands {
             if (isEmpty()) {
                 return null;
             }
-            Batch batch = SteppingAside.batchOf(queue, chosen, settings);
+            Batch batch = BatchSplitter.batchOf(queue, chosen, settings);
             batch.aside.markDeferred(valueBytes >= settings.joiningMaxBytes());
             batch.useChannel(queue.freeChannel());
             return batch;

@@ -1,7 +1,7 @@
 package io.ringleader.gateway.routing;
 
 import io.ringleader.gateway.BatchResult;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.loop.Clock;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -11,33 +11,33 @@ import java.util.OptionalInt;
 /**
  * Knows the leader of each partition, and chooses the node that gets the next copy of a batch. This class sends nothing.
  * It returns a target if the router should send the batch at once. Otherwise it notes a target and a backoff in the
- * batch, and the router's timer sends the batch later. {@link Routes} knows how to reach the target.
+ * batch, and the router's timer sends the batch later. {@link DetourTable} knows how to reach the target.
  */
 public final class LeaderSearch {
     private static final OptionalInt NOT_NOW = OptionalInt.empty();
 
     private final int self;
-    private final Routes routes;
+    private final DetourTable routes;
     private final PartitionQueues queues;
     private final Clock clock;
     private final RouterSettings settings;
-    private final RoundTrips roundTrips;
+    private final RoundTripTimes roundTrips;
     private final List<ClusterListener> listeners = new ArrayList<>();
 
     /**
-     * By partition: the leader, as far as this gateway knows; {@code Servers.NO_NODE} if this gateway knows no leader.
+     * By partition: the leader, as far as this gateway knows; {@code ServerIds.NO_NODE} if this gateway knows no leader.
      */
     private final int[] leaders;
     /** The partitions that this node leads. Late messages of other nodes may change {@link #leaders}, but not this. */
     private final BitSet led = new BitSet();
 
-    LeaderSearch(int self, Routes routes, PartitionQueues queues, Clock clock, RouterSettings settings) {
+    LeaderSearch(int self, DetourTable routes, PartitionQueues queues, Clock clock, RouterSettings settings) {
         this.self = self;
         this.routes = routes;
         this.queues = queues;
         this.clock = clock;
         this.settings = settings;
-        roundTrips = new RoundTrips(settings.zoneAttemptNanos());
+        roundTrips = new RoundTripTimes(settings.zoneAttemptNanos());
         leaders = new int[routes.ring().partitions()];
     }
 
@@ -60,7 +60,7 @@ public final class LeaderSearch {
     /** Notes the leader that a node has named. The message may be late, and another node may lead now. */
     void setLeader(int partition, int leader) {
         listeners.forEach(listener -> listener.onLeader(partition, leader));
-        if (leader == Servers.NO_NODE && leaders[partition] != Servers.NO_NODE) {
+        if (leader == ServerIds.NO_NODE && leaders[partition] != ServerIds.NO_NODE) {
             routes.onLeaderForgotten(partition, leaders[partition]);
         }
         leaders[partition] = leader;
@@ -80,7 +80,7 @@ public final class LeaderSearch {
         if (tookNanos >= settings.attemptNanos() / 2) {
             restartWaits(attempts.firstHop(), tookNanos, nowNanos); // only later requests can be queued behind it
         }
-        if (attempts.via != Servers.NO_NODE) {
+        if (attempts.via != ServerIds.NO_NODE) {
             routes.foundDetour(attempts.target, attempts.via);
         }
     }
@@ -90,14 +90,14 @@ public final class LeaderSearch {
     /** Writes go to the leader. Reads go to a nearer replica if there is one. */
     int firstTarget(Batch batch) {
         int near = routes.nearReplica(batch, leaders[batch.partition()]);
-        batch.attempts.setAtNearReplica(near != Servers.NO_NODE, routes.hasZoneOfProxy());
+        batch.attempts.setAtNearReplica(near != ServerIds.NO_NODE, routes.hasZoneOfProxy());
         return batch.attempts.atNearReplica ? near : leaderOrCandidate(batch);
     }
 
     /** Prefers the known leader. After a change of the ring, a search among the ring's nodes could take seconds. */
     private int leaderOrCandidate(Batch batch) {
         int leader = leaders[batch.partition()];
-        return leader != Servers.NO_NODE && routes.checkReach(batch, leader) ? leader : routes.nextCandidate(batch);
+        return leader != ServerIds.NO_NODE && routes.checkReach(batch, leader) ? leader : routes.nextCandidate(batch);
     }
 
     /** Returns the target that was chosen before the backoff, unless it has become unreachable. */
@@ -162,7 +162,7 @@ public final class LeaderSearch {
      */
     OptionalInt targetAfterLateBusy(Batch batch) {
         int busy = batch.attempts.lateTarget;
-        if (busy == Servers.NO_NODE || !batch.queue.write || clock.monotonicNanos() - batch.deadlineNanos >= 0) {
+        if (busy == ServerIds.NO_NODE || !batch.queue.write || clock.monotonicNanos() - batch.deadlineNanos >= 0) {
             return NOT_NOW;
         }
         routes.avoided.onReached(batch, busy);
@@ -182,9 +182,9 @@ public final class LeaderSearch {
         }
         attempts.onError("node " + attempts.target + " does not lead");
         int named = result.leader();
-        if (named != Servers.NO_NODE && !routes.checkReach(batch, named)) {
+        if (named != ServerIds.NO_NODE && !routes.checkReach(batch, named)) {
             return relayTo(batch, named);
-        } else if (named != Servers.NO_NODE && named != attempts.target) {
+        } else if (named != ServerIds.NO_NODE && named != attempts.target) {
             return redirectTo(batch, named);
         }
         tryAnotherLater(batch);
@@ -224,7 +224,7 @@ public final class LeaderSearch {
 
     private void tryAnotherLater(Batch batch) {
         if (leaders[batch.partition()] == batch.attempts.target) {
-            leaders[batch.partition()] = Servers.NO_NODE;
+            leaders[batch.partition()] = ServerIds.NO_NODE;
         }
         batch.attempts.turnTo(leaderOrCandidate(batch));
         batch.attempts.backOff(clock.monotonicNanos());
@@ -234,7 +234,7 @@ public final class LeaderSearch {
 
     private OptionalInt onRefusalOfNearReplica(Batch batch, BatchResult result) {
         batch.attempts.onError("the replica of node " + batch.attempts.target + " cannot serve reads now");
-        boolean namesLeader = result.leader() != Servers.NO_NODE;
+        boolean namesLeader = result.leader() != ServerIds.NO_NODE;
         // If only an item is due to expire, the replica can still serve other reads.
         boolean isItemDue = result.status() == BatchResult.Status.LOST && namesLeader;
         if (!isItemDue) {
@@ -246,7 +246,7 @@ public final class LeaderSearch {
 
     private OptionalInt leaveNearReplica(Batch batch, int leader) {
         batch.attempts.leaveNearReplica();
-        if (leader != Servers.NO_NODE && routes.checkReach(batch, leader)) {
+        if (leader != ServerIds.NO_NODE && routes.checkReach(batch, leader)) {
             leaders[batch.partition()] = leader;
             return OptionalInt.of(leader);
         }
@@ -291,8 +291,8 @@ public final class LeaderSearch {
     private void giveUpOn(int node, String error) {
         routes.lost(node);
         for (PartitionQueue queue : queues) {
-            if (leaders[queue.partition] == node && routes.via(node) == Servers.NO_NODE) {
-                leaders[queue.partition] = Servers.NO_NODE;
+            if (leaders[queue.partition] == node && routes.via(node) == ServerIds.NO_NODE) {
+                leaders[queue.partition] = ServerIds.NO_NODE;
             }
             for (Batch batch : queue.inFlight) {
                 if (batch.attempts.awaitsResultFrom(node)) {

@@ -1,7 +1,7 @@
 package io.ringleader.gateway.routing;
 
 import io.ringleader.gateway.BatchResult;
-import io.ringleader.gateway.Durations;
+import io.ringleader.gateway.DurationHistogram;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Failure;
 import io.ringleader.store.command.CommandReader;
@@ -14,12 +14,12 @@ import java.util.List;
 /** Gives results to the handlers of the commands, and measures how long the commands took. */
 public final class ResultDispatcher {
     /** How long reads took from {@link Router#ask} to their result. */
-    public final Durations reads = new Durations();
+    public final DurationHistogram reads = new DurationHistogram();
 
-    public final Durations writes = new Durations();
+    public final DurationHistogram writes = new DurationHistogram();
 
     private final ResultReader results = new ResultReader();
-    private final OldLocks oldLocks;
+    private final OldLockPolicy oldLocks;
 
     /**
      * The outcome of the first commands of a batch.
@@ -28,16 +28,16 @@ public final class ResultDispatcher {
      * @param refused the commands among them that had no effect, and must be sent again
      * @param endsWithOldLock whether a write has met an old lock. A store executes no later write of such a batch
      */
-    record Dispatched(int count, List<SteppingAside.Command> refused, boolean endsWithOldLock) {}
+    record Dispatched(int count, List<BatchSplitter.Command> refused, boolean endsWithOldLock) {}
 
-    ResultDispatcher(OldLocks oldLocks) {
+    ResultDispatcher(OldLockPolicy oldLocks) {
         this.oldLocks = oldLocks;
     }
 
     /** Gives the result of each command to the handler of the command, and removes these commands from the batch. */
     Dispatched dispatch(Batch batch, BatchResult result, long nowNanos) {
         int count = Math.min(result.answered(), batch.commandCount());
-        List<SteppingAside.Command> refused = new ArrayList<>();
+        List<BatchSplitter.Command> refused = new ArrayList<>();
         int[] offsets = null; // computed at the first refusal, because most batches have none
         boolean hasOldLock = false;
         result.place(results);
@@ -55,7 +55,7 @@ public final class ResultDispatcher {
             if (isLocked ? oldLocks.onRefusal(batch, nowNanos) : results.code() == Result.DEFERRED) {
                 Marks.reached("a command is deferred");
                 offsets = offsets == null ? offsetsOfCommands(batch, count) : offsets;
-                long untilNanos = isLocked ? nowNanos + OldLocks.PAUSE_NANOS : SteppingAside.Command.NO_PAUSE;
+                long untilNanos = isLocked ? nowNanos + OldLockPolicy.PAUSE_NANOS : BatchSplitter.Command.NO_PAUSE;
                 refused.add(batch.aside.takeFirst(offsets[index], offsets[index + 1], untilNanos));
             } else {
                 answer(batch, result, index, resultAt, nowNanos);

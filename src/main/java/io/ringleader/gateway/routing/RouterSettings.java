@@ -72,7 +72,7 @@ public record RouterSettings(
     }
 
     /**
-     * Returns the longest wait of a proxy for a follower in its zone, see {@link RoundTrips}. Suppose the follower has just
+     * Returns the longest wait of a proxy for a follower in its zone, see {@link RoundTripTimes}. Suppose the follower has just
      * restarted, and has no connection to the leader yet: it would keep the read for longer than most clients wait.
      */
     long zoneAttemptNanos() {

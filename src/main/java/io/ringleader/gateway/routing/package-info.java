@@ -17,8 +17,8 @@
  *
  * <pre>
  *   the leader is unknown            LeaderSearch
- *   a node is unreachable or slow    Routes, AvoidedReplicas, RoundTrips
- *   a key is locked                  DeferredCommands, SteppingAside, ContendedKeys, OldLocks
+ *   a node is unreachable or slow    Routes, AvoidedReplicas, RoundTripTimes
+ *   a key is locked                  DeferredCommands, BatchSplitter, ContendedKeys, OldLockPolicy
  *   a command fails                  BatchFailures
  *   this process has restarted       Incarnation
  *   other parts watch the cluster    PartitionStatus, Readiness, Outages, ClusterListener

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Admits the requests of one connection to memory. A request that has no room stays in the input buffer, and the session
- * stops reading from the connection, unless it {@linkplain Departure#watchesForEnd watches for the end}. So TCP slows down
+ * stops reading from the connection, unless it {@linkplain AbandonDetector#watchesForEnd watches for the end}. So TCP slows down
  * a client that sends faster than it is served, or does not read its replies. If a request has waited for the command
  * timeout, it is admitted without memory, and gets an error.
  */
@@ -26,7 +26,7 @@ final class ClientBackpressure implements Budget.Waiter {
         LOCAL,
         /** A long request of which only a part has arrived. */
         INCOMPLETE,
-        /** A get that waits for its {@link LongGetRoom}. */
+        /** A get that waits for its {@link LongGetMemory}. */
         LONG_GET
     }
 
@@ -34,11 +34,11 @@ final class ClientBackpressure implements Budget.Waiter {
     private final ClientConnection client;
     private final CommandQueue queue;
     private final CurrentStep step;
-    private final Answers answers;
+    private final ReplyMemory answers;
     private final Runnable wakeSession;
-    private final Refusals refusals;
+    private final ErrorReplies refusals;
     private final Login login;
-    private final Departure departure;
+    private final AbandonDetector departure;
     private final QuietGets quietGets;
     /** For the commands in the queue. */
     private final Budget.Claim claim;
@@ -57,9 +57,9 @@ final class ClientBackpressure implements Budget.Waiter {
     private boolean isRefusing;
 
     /** Null unless the session reads a long get. */
-    private LongGetRoom longGet;
+    private LongGetMemory longGet;
 
-    ClientBackpressure(SessionParts parts, Refusals refusals, Login login, Departure departure) {
+    ClientBackpressure(SessionParts parts, ErrorReplies refusals, Login login, AbandonDetector departure) {
         this.refusals = refusals;
         this.login = login;
         this.departure = departure;
@@ -103,7 +103,7 @@ final class ClientBackpressure implements Budget.Waiter {
     /** See {@link RequestHandler#beginLongGet}. */
     long admitLongGet() {
         if (longGet == null) {
-            longGet = new LongGetRoom(services, wakeSession);
+            longGet = new LongGetMemory(services, wakeSession);
         }
         return admit(RequestType.LONG_GET, 1, 0) ? longGet.lineMaxBytes() : RequestHandler.NOT_YET;
     }
@@ -200,7 +200,7 @@ final class ClientBackpressure implements Budget.Waiter {
     }
 
     /** Returns null unless the session reads a long get. */
-    LongGetRoom longGet() {
+    LongGetMemory longGet() {
         return longGet;
     }
 
@@ -260,7 +260,7 @@ final class ClientBackpressure implements Budget.Waiter {
     void refuse(Request request, boolean isFirst) {
         if (isFirst && !client.isClosing()) {
             queue.add(Command.Type.LINE).replyWith(request.reply());
-            refusals.refuseFirst(request.isWrite(), Outcomes.noRoom(request.isWrite()));
+            refusals.refuseFirst(request.isWrite(), LocalReplies.noRoom(request.isWrite()));
         }
         commands--;
         isRefusing = commands > 0;

@@ -147,7 +147,7 @@ public final class ClientStats {
         return refusedWithoutMemory;
     }
 
-    /** Called for each unanswered write of a client that has {@linkplain Departure given up}. */
+    /** Called for each unanswered write of a client that has {@linkplain AbandonDetector given up}. */
     void onCancelledWrite() {
         cancelledWrites++;
         count(Stat.CANCELLED_WRITES);

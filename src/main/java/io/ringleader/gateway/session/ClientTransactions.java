@@ -85,7 +85,7 @@ public final class ClientTransactions {
     }
 
     /**
-     * @param mayRun whether pipelines may use {@link Runs}. Tests of single steps turn them off
+     * @param mayRun whether pipelines may use {@link RunBuilder}. Tests of single steps turn them off
      */
     public ClientTransactions(
             ProtocolLimits limits,

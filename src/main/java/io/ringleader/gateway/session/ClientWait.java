@@ -27,8 +27,8 @@ final class ClientWait {
     private final ClientConnection client;
     private final CommandQueue queue;
     private final CurrentStep step;
-    private final Outcomes outcomes;
-    private final Cancellation cancellation;
+    private final LocalReplies outcomes;
+    private final CommandCanceller cancellation;
     private final Waiters waiters;
 
     /** Null while this session has nothing in the budget. */

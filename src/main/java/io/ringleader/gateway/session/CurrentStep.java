@@ -20,7 +20,7 @@ final class CurrentStep {
     /** An audit compares a command with this many earlier commands. */
     private static final int AUDITED_COMMANDS = 64;
 
-    final Together together = new Together();
+    final PipelineOrder together = new PipelineOrder();
     private final CommandQueue queue;
     /** Null in the default order. */
     private final KeyOrder keyOrder;
@@ -166,7 +166,7 @@ final class CurrentStep {
         return true;
     }
 
-    /** Returns whether the command need not wait for the command with this number. Checks {@link Together}. */
+    /** Returns whether the command need not wait for the command with this number. Checks {@link PipelineOrder}. */
     private boolean mayPass(Command command, long number) {
         Command earlier = queue.get(number);
         return !queue.has(number)

@@ -37,7 +37,7 @@ final class KeyListing {
                     .getBytes(StandardCharsets.US_ASCII);
 
     private final Loop loop;
-    private final NodeCommands node;
+    private final NodeOnlyCommands node;
     private final Connection connection;
     /**
      * Lets the session send what can be sent now. Called after each piece of a list, and when a waiting list begins.
@@ -47,7 +47,7 @@ final class KeyListing {
     /** Receives the last line of the list, or the line that refuses it. */
     private Consumer<byte[]> reply;
     /** Null while no list is being sent. */
-    private Dump dump;
+    private KeyListSource dump;
 
     /** How many lists have ended. */
     private int lists;
@@ -60,7 +60,7 @@ final class KeyListing {
 
     private long piecesTaken;
 
-    KeyListing(Loop loop, NodeCommands node, Connection connection, Runnable onChange) {
+    KeyListing(Loop loop, NodeOnlyCommands node, Connection connection, Runnable onChange) {
         this.loop = loop;
         this.node = node;
         this.connection = connection;
@@ -119,7 +119,7 @@ final class KeyListing {
     /**
      * Closes the connection if the client reads no piece of the current list for this long.
      *
-     * <p>The scheduled task identifies the list by its number, and does not refer to the {@link Dump}. Suppose a backup
+     * <p>The scheduled task identifies the list by its number, and does not refer to the {@link KeyListSource}. Suppose a backup
      * ends after a minute: the task stays in the loop for the rest of the hour, and would keep the items of the backup
      * in memory.
      */

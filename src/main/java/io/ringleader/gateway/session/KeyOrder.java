@@ -22,7 +22,7 @@ final class KeyOrder {
     private static final int SLOTS_PER_COMMAND = 3;
 
     private final CommandQueue queue;
-    private final Together together;
+    private final PipelineOrder together;
 
     private boolean hasReads;
     private boolean hasWrites;
@@ -40,7 +40,7 @@ final class KeyOrder {
     /** The table has the commands from {@link #base} up to this number. */
     private long listed;
 
-    KeyOrder(CommandQueue queue, Together together) {
+    KeyOrder(CommandQueue queue, PipelineOrder together) {
         this.queue = queue;
         this.together = together;
     }

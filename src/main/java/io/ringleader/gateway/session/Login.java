@@ -5,7 +5,7 @@ final class Login {
     private final ClientServices services;
     private final ClientConnection client;
     private final CommandQueue queue;
-    private final Outcomes outcomes;
+    private final LocalReplies outcomes;
     private final OpenSession session;
 
     private String user = "";

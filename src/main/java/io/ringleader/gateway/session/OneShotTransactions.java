@@ -14,7 +14,7 @@ final class OneShotTransactions {
     private final ClientServices services;
     private final CommandQueue queue;
     private final CurrentStep step;
-    private final Outcomes outcomes;
+    private final LocalReplies outcomes;
     private final OpenTransaction interactive;
     private final SoloCommands solo;
 

@@ -44,7 +44,7 @@ final class OpenTransaction {
 
     void add(Command command, long number) {
         // Watchers see no command of a transaction, because the transaction may never take effect.
-        command.replyWith(Watchers.unwatched(command.reply));
+        command.replyWith(WatchEventSender.unwatched(command.reply));
         open.command(command.array(), command.length(), number);
         parts.queue.forgetBytes(command);
     }

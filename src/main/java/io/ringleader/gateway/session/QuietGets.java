@@ -20,7 +20,7 @@ final class QuietGets {
     private final ClientServices services;
     private final ClientConnection client;
     private final CommandQueue queue;
-    private final Alarm alarm;
+    private final SessionTimer alarm;
 
     /** The first read of the request that waits for its end; {@link #NONE} if no request waits. */
     private long unfinished = NONE;
@@ -35,7 +35,7 @@ final class QuietGets {
         this.services = services;
         this.client = client;
         this.queue = queue;
-        alarm = new Alarm(services.loop(), wakeSession);
+        alarm = new SessionTimer(services.loop(), wakeSession);
     }
 
     /** Whether the queue has only a request that waits for its end, so that no reply will make room for its other keys. */

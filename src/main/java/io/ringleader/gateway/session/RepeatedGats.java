@@ -16,11 +16,11 @@ final class RepeatedGats {
     private final ClientServices services;
     private final CommandQueue queue;
     private final CurrentStep step;
-    private final Answers answers;
-    private final StepRoom room;
+    private final ReplyMemory answers;
+    private final StepMemory room;
     private final CommandDeadline deadline;
-    private final Cancellation cancellation;
-    private final Outcomes outcomes;
+    private final CommandCanceller cancellation;
+    private final LocalReplies outcomes;
     private final Sender sender;
 
     /** Whether a key of the current step may be {@linkplain Command#isOverLimit over the limit}. */

@@ -7,22 +7,22 @@ final class SessionParts {
     final ClientServices services;
     final NodeQueries queries;
     /** Empty in a proxy. */
-    final Optional<NodeCommands> node;
+    final Optional<NodeOnlyCommands> node;
     /** Lets the session continue. A class runs it after each event that may have made a reply or a command ready. */
     final Runnable wakeSession;
 
     final CommandQueue queue;
     final ClientConnection client;
     final CurrentStep step;
-    final Answers answers;
-    final StepRoom room;
+    final ReplyMemory answers;
+    final StepMemory room;
     final CommandDeadline deadline;
-    final Cancellation cancellation;
-    final Outcomes outcomes;
+    final CommandCanceller cancellation;
+    final LocalReplies outcomes;
     final QuietGets quietGets;
-    final EarlierWrites earlierWrites;
+    final NoreplyBarrier earlierWrites;
 
-    SessionParts(ClientServices services, NodeQueries queries, Optional<NodeCommands> node, Runnable wakeSession) {
+    SessionParts(ClientServices services, NodeQueries queries, Optional<NodeOnlyCommands> node, Runnable wakeSession) {
         this.services = services;
         this.queries = queries;
         this.node = node;
@@ -30,12 +30,12 @@ final class SessionParts {
         queue = new CommandQueue(services.memory().reader, services.stats());
         client = new ClientConnection(services, queue);
         step = new CurrentStep(queue, services.order());
-        answers = new Answers(client, services, queue, wakeSession);
-        room = new StepRoom(client, services, queue, answers, step.together);
+        answers = new ReplyMemory(client, services, queue, wakeSession);
+        room = new StepMemory(client, services, queue, answers, step.together);
         deadline = new CommandDeadline(services, client, queue);
-        cancellation = new Cancellation(client, queue, step);
-        outcomes = new Outcomes(services.stats(), queue, answers, cancellation, wakeSession);
+        cancellation = new CommandCanceller(client, queue, step);
+        outcomes = new LocalReplies(services.stats(), queue, answers, cancellation, wakeSession);
         quietGets = new QuietGets(services, client, queue, wakeSession);
-        earlierWrites = new EarlierWrites(services, queue, wakeSession);
+        earlierWrites = new NoreplyBarrier(services, queue, wakeSession);
     }
 }

@@ -33,14 +33,14 @@ final class SoloCommands {
     private static final byte[] ABANDONED = clientError("keep the connection open until the partition has arrived");
 
     private final ClientServices services;
-    private final Optional<NodeCommands> node;
+    private final Optional<NodeOnlyCommands> node;
     private final ClientConnection client;
     private final CommandQueue queue;
     private final CurrentStep step;
-    private final Answers answers;
-    private final Cancellation cancellation;
-    private final Outcomes outcomes;
-    private final EarlierWrites earlierWrites;
+    private final ReplyMemory answers;
+    private final CommandCanceller cancellation;
+    private final LocalReplies outcomes;
+    private final NoreplyBarrier earlierWrites;
     private final Runnable wakeSession;
     private final OpenTransaction transaction;
     private final NodeQueries queries;
@@ -197,10 +197,10 @@ final class SoloCommands {
      */
     private static byte[] refusalOfProxy(Administration command) {
         if (command instanceof Administration.ListKeys || command instanceof Administration.ListItems) {
-            return ("ERROR " + NodeCommands.ONLY_AT_NODES + "\r\n").getBytes(US_ASCII);
+            return ("ERROR " + NodeOnlyCommands.ONLY_AT_NODES + "\r\n").getBytes(US_ASCII);
         }
         return clientError(
-                command instanceof Administration.Link ? NodeCommands.NO_CHAINS : NodeCommands.ONLY_AT_NODES);
+                command instanceof Administration.Link ? NodeOnlyCommands.NO_CHAINS : NodeOnlyCommands.ONLY_AT_NODES);
     }
 
     private static byte[] clientError(String sentence) {
@@ -265,7 +265,7 @@ final class SoloCommands {
 
     void changeRing(long number) {
         if (node.isEmpty()) {
-            outcomes.setMistake(number, NodeCommands.ONLY_AT_NODES);
+            outcomes.setMistake(number, NodeOnlyCommands.ONLY_AT_NODES);
             return;
         }
         Command command = queue.get(number);
@@ -298,7 +298,7 @@ final class SoloCommands {
     }
 
     /**
-     * Answers {@code begin}, {@code commit} or {@code rollback}, and gives up in the same cases as {@link Outcomes#fail}.
+     * Answers {@code begin}, {@code commit} or {@code rollback}, and gives up in the same cases as {@link LocalReplies#fail}.
      */
     private void reply(Administration.Transact command, long number, byte[] line, boolean uncertain) {
         if (Arrays.equals(line, Replies.OUT_OF_MEMORY_STORING)) {
@@ -317,7 +317,7 @@ final class SoloCommands {
         long beganNanos = earlierWrites.sinceNanos(number, services.clock().monotonicNanos());
         Runnable flush = () -> flushBySettings(exptime, isOfOperator, user, number, beganNanos);
         if (isOfOperator && node.isEmpty()) {
-            outcomes.setMistake(number, NodeCommands.ONLY_AT_NODES);
+            outcomes.setMistake(number, NodeOnlyCommands.ONLY_AT_NODES);
         } else if (isOfOperator) {
             flush.run();
         } else {

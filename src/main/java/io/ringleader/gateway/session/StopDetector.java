@@ -54,7 +54,7 @@ public final class StopDetector {
         this.loop = loop;
         this.clock = clock;
         this.commandTimeoutNanos = commandTimeoutNanos;
-        awake = new AwakeClock(loop, clock, Departure.WAIT_NANOS);
+        awake = new AwakeClock(loop, clock, AbandonDetector.WAIT_NANOS);
     }
 
     public void start(Set<? extends Client> open) {

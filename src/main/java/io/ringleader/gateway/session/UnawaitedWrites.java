@@ -9,7 +9,7 @@ import java.util.Set;
 
 /**
  * The unfinished writes of all sessions of a gateway for which no client waits, such as writes with {@code noreply}. A write
- * is listed from the moment at which its session reads it, so also while it is in a queue or in a run. {@link EarlierWrites}
+ * is listed from the moment at which its session reads it, so also while it is in a queue or in a run. {@link NoreplyBarrier}
  * lets the commands of other sessions wait for these writes. All times are {@link ClientPause#servingNanos}.
  */
 final class UnawaitedWrites {

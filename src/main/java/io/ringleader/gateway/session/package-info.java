@@ -12,17 +12,17 @@
  * <p>Each special case has its own classes:
  *
  * <pre>
- *   a request has no memory          ClientBackpressure, LongGetRoom
- *   a result has no memory           Answers, StepRoom
+ *   a request has no memory          ClientBackpressure, LongGetMemory
+ *   a result has no memory           Answers, StepMemory
  *   a command is sent again          RepeatedReads, MultiKeyGet, RepeatedGats
  *   a command fails                  CommandDeadline, Refusals, Outcomes
- *   a client gives up, or is slow    Departure, Cancellation, SlowClient
- *   a command waits before it begins QuietGets, EarlierWrites, UnawaitedWrites
+ *   a client gives up, or is slow    Departure, Cancellation, SlowClientCloser
+ *   a command waits before it begins QuietGets, NoreplyBarrier, UnawaitedWrites
  *   pipelines                        CurrentStep, Together, Runs
  *   transactions                     OneShotTransactions, OpenTransaction, InteractiveTransaction
  *   logins, flush_all, stats, lists  Login, SoloCommands
  *   watch                            Watchers
- *   what only a node answers         NodeCommands, NodeQueries
+ *   what only a node answers         NodeOnlyCommands, NodeQueries
  * </pre>
  *
  * <p>Only the client loop uses the classes of this package, unless a comment names another loop.

@@ -57,7 +57,7 @@ final class MergedRun implements TwoPhaseCommit.Owner {
     }
 
     void begin() {
-        Attempts attempts = coordinator.attempts;
+        UnfinishedAttempts attempts = coordinator.attempts;
         List<int[]> order = order();
         attempt = new TwoPhaseCommit(attempts.newId(), this, plan, TransactionCommands.NO_START_TIME, order, attempts);
         attempts.add(attempt, new VoteTimer(attempt, coordinator.settings, beganNanos, order.size() > 1, null));
@@ -93,7 +93,7 @@ final class MergedRun implements TwoPhaseCommit.Owner {
 
     @Override
     public void onProgress(TwoPhaseCommit answered) {
-        Votes votes = attempt.votes;
+        VoteTally votes = attempt.votes;
         if (!hasAllVotes && !votes.isAnyMissing()) {
             hasAllVotes = true;
             merger.onAllVotes(coordinator.clock.monotonicNanos() - beganNanos);

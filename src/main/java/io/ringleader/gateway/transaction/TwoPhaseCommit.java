@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  * can {@linkplain #withdraw withdraw} from its participants, so that they release its keys. It does so if a vote is late, or if it
  * waits and is <em>wounded</em>: an older transaction or a plain command waits for one of its keys. This prevents deadlocks.
  *
- * <p>You need three other files: {@link Vote} explains each answer, {@link Votes} keeps the answers of this attempt, and
+ * <p>You need three other files: {@link Vote} explains each answer, {@link VoteTally} keeps the answers of this attempt, and
  * {@link io.ringleader.store.transaction.Ballot} derives the outcome from them.
  */
 final class TwoPhaseCommit implements ResultHandler {
@@ -76,7 +76,7 @@ final class TwoPhaseCommit implements ResultHandler {
     /** Has the commands. */
     final TransactionPlan plan;
     /** Keeps the ballot, and the details for the reply. */
-    final Votes votes;
+    final VoteTally votes;
     /** Ascending. The index of a partition in this array is the number of the participant. */
     final int[] partitions;
 
@@ -87,7 +87,7 @@ final class TwoPhaseCommit implements ResultHandler {
     private final List<int[]> order;
 
     /** What all attempts of this gateway share, such as the router. */
-    private final Attempts attempts;
+    private final UnfinishedAttempts attempts;
 
     private boolean hasWaited;
     private boolean isWounded;
@@ -99,14 +99,14 @@ final class TwoPhaseCommit implements ResultHandler {
             TransactionPlan plan,
             long startTime,
             List<int[]> order,
-            Attempts attempts) {
+            UnfinishedAttempts attempts) {
         this.id = id;
         this.request = request;
         this.plan = plan;
         this.startTime = startTime;
         this.order = order;
         this.attempts = attempts;
-        votes = new Votes(plan);
+        votes = new VoteTally(plan);
         partitions = plan.partitions();
         participants = new Participant[partitions.length];
         Arrays.setAll(participants, i -> new Participant());

@@ -3,7 +3,7 @@ package io.ringleader.node.admin;
 import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.gateway.routing.Router;
-import io.ringleader.gateway.session.Dump;
+import io.ringleader.gateway.session.KeyListSource;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Administration;
@@ -62,7 +62,7 @@ public final class KeyDumps {
      *
      * @param limit maximal number of lines
      */
-    Optional<Dump> begin(Line line, long limit) {
+    Optional<KeyListSource> begin(Line line, long limit) {
         if (current != null) {
             return Optional.empty();
         }
@@ -74,7 +74,7 @@ public final class KeyDumps {
      * Returns the items of one partition, for a backup. Returns empty if {@link #BACKUPS_MAX} backups are reading this
      * partition, because each of them may keep old values of all its items in memory.
      */
-    Optional<Dump> backupOf(Administration.Backup backup) {
+    Optional<KeyListSource> backupOf(Administration.Backup backup) {
         Integer partition = backup.partition();
         if (Collections.frequency(backups, partition) == BACKUPS_MAX) {
             return Optional.empty();
@@ -84,7 +84,7 @@ public final class KeyDumps {
     }
 
     /** The list of keys for one client. The snapshot loop makes the pieces, and owns the fields that it changes. */
-    final class KeyDump implements Dump {
+    final class KeyDump implements KeyListSource {
         private final Line line;
         /** Only the client loop uses this field. */
         private boolean hasBegun;
@@ -105,7 +105,7 @@ public final class KeyDumps {
 
         /** Makes the next piece. Must not be called again before the taker has received this piece. */
         @Override
-        public void next(Dump.Taker taker) {
+        public void next(KeyListSource.Taker taker) {
             if (hasBegun) {
                 makePiece(taker);
             } else {
@@ -114,10 +114,10 @@ public final class KeyDumps {
             }
         }
 
-        private void makePiece(Dump.Taker taker) {
+        private void makePiece(KeyListSource.Taker taker) {
             snapshotLoop.execute(() -> {
                 if (lacksMemory) {
-                    pass(taker, NOTHING, Dump.NO_MEMORY);
+                    pass(taker, NOTHING, KeyListSource.NO_MEMORY);
                 } else if (items != null) {
                     writePiece(taker);
                 } else {
@@ -129,7 +129,7 @@ public final class KeyDumps {
             });
         }
 
-        private void begin(int next, SnapshotCapture capture, Dump.Taker taker) {
+        private void begin(int next, SnapshotCapture capture, KeyListSource.Taker taker) {
             if (capture == null) {
                 pass(taker, NOTHING, Replies.END);
                 return;
@@ -146,7 +146,7 @@ public final class KeyDumps {
             writePiece(taker);
         }
 
-        private void writePiece(Dump.Taker taker) {
+        private void writePiece(KeyListSource.Taker taker) {
             ByteWriter out = new ByteWriter();
             long aheadMillis = store.times.aheadOfWallMillis(partition);
             while (items != null && out.length() < Marks.size("bytes of a piece of a list of keys", 16, PIECE_BYTES)) {
@@ -160,7 +160,7 @@ public final class KeyDumps {
             pass(taker, out.toByteArray(), linesLeft == 0 ? Replies.END : null);
         }
 
-        private void pass(Dump.Taker taker, byte[] piece, byte[] end) {
+        private void pass(KeyListSource.Taker taker, byte[] piece, byte[] end) {
             clientLoop.execute(() -> taker.accept(piece, end));
         }
 

@@ -1,8 +1,8 @@
 package io.ringleader.node.admin;
 
 import io.ringleader.gateway.routing.ResultHandler;
-import io.ringleader.gateway.session.Dump;
-import io.ringleader.gateway.session.NodeCommands;
+import io.ringleader.gateway.session.KeyListSource;
+import io.ringleader.gateway.session.NodeOnlyCommands;
 import io.ringleader.memcached.Administration;
 import io.ringleader.net.Connection;
 import io.ringleader.net.peer.ClusterVersion;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Passes each of the {@link NodeCommands} to the part of the node that executes it. */
+/** Passes each of the {@link NodeOnlyCommands} to the part of the node that executes it. */
 public record NodeAdmin(
         KeyDumps dumps,
         RingOrders ringOrders,
@@ -19,25 +19,25 @@ public record NodeAdmin(
         RepartitionOrders repartitionOrders,
         Links links,
         ClusterVersion version)
-        implements NodeCommands {
+        implements NodeOnlyCommands {
 
-    /** See {@link NodeCommands#acceptLink}. */
+    /** See {@link NodeOnlyCommands#acceptLink}. */
     public interface Links {
         void accept(Connection connection, int version, Consumer<String> refuse);
     }
 
     @Override
-    public Optional<Dump> beginMetadump() {
+    public Optional<KeyListSource> beginMetadump() {
         return dumps.begin(ItemLines::metadump, Long.MAX_VALUE);
     }
 
     @Override
-    public Optional<Dump> beginCachedump(long maxLines) {
+    public Optional<KeyListSource> beginCachedump(long maxLines) {
         return dumps.begin(ItemLines::cachedump, maxLines);
     }
 
     @Override
-    public Optional<Dump> beginBackup(Administration.Backup backup) {
+    public Optional<KeyListSource> beginBackup(Administration.Backup backup) {
         return dumps.backupOf(backup);
     }
 

@@ -1,6 +1,6 @@
 package io.ringleader.node.admin;
 
-import io.ringleader.gateway.session.Dump;
+import io.ringleader.gateway.session.KeyListSource;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Administration;
@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
  * awaits. The items are sent in pieces: the next piece is made only when the client has read the previous piece. Items that are overwritten in the
  * meantime stay in memory until the last piece was made.
  */
-final class PartitionDump implements Dump {
+final class PartitionDump implements KeyListSource {
     private static final byte[] NOTHING = {};
     private static final int PIECE_BYTES = 256 << 10;
 

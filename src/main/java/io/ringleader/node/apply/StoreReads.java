@@ -9,7 +9,7 @@ import io.ringleader.loop.LoopRef;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.apply.Proposal.ReadWork;
 import io.ringleader.store.PartitionStore;
-import io.ringleader.store.Served;
+import io.ringleader.store.ServedReads;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.MalformedBytesException;
 import io.ringleader.store.command.ReadKeys;
@@ -28,7 +28,7 @@ public final class StoreReads {
 
     private final IntFunction<PartitionStore> stores;
     private final PartitionTimes times;
-    final ReadResults room;
+    final ReadResultMemory room;
     private final LockWaiters waiters;
     private final Watches watches;
     private final ByteWriter results;
@@ -40,7 +40,7 @@ public final class StoreReads {
     StoreReads(
             IntFunction<PartitionStore> stores,
             PartitionTimes times,
-            ReadResults room,
+            ReadResultMemory room,
             LockWaiters waiters,
             Watches watches,
             ByteWriter results,
@@ -78,7 +78,7 @@ public final class StoreReads {
     public void serveByLease(ReadWork read, ReadKeys keys, long stampMillis, boolean isOwn, Runnable otherwise) {
         BatchRequest request = read.request();
         whenThereIsRoom(request, store -> {
-            Served served = read(store, request, Math.max(timeOf(read), stampMillis), keys, store.appliedIndex());
+            ServedReads served = read(store, request, Math.max(timeOf(read), stampMillis), keys, store.appliedIndex());
             if (served.answered() == 0) {
                 Marks.reached("the holder of a read lease finds a key locked or due");
                 otherwise.run();
@@ -97,7 +97,7 @@ public final class StoreReads {
             return;
         }
         long sinceIndex = store.appliedIndex();
-        room.await(new ReadResults.Later() {
+        room.await(new ReadResultMemory.Later() {
             @Override
             public int serve() {
                 return hasApplied(request.partition(), sinceIndex)
@@ -138,7 +138,8 @@ public final class StoreReads {
         return Math.min(Math.max(read.arrival().timeMillis(), correctedMillis), times.millis(partition));
     }
 
-    private Served read(PartitionStore store, BatchRequest request, long nowMillis, ReadKeys byLease, long sinceIndex) {
+    private ServedReads read(
+            PartitionStore store, BatchRequest request, long nowMillis, ReadKeys byLease, long sinceIndex) {
         return store.read(
                 nowMillis,
                 request.bytes(),
@@ -155,7 +156,7 @@ public final class StoreReads {
         BatchRequest request = read.request();
         int partition = request.partition();
         long nowMillis = timeOf(read);
-        Served served = read(store, request, nowMillis, null, sinceIndex);
+        ServedReads served = read(store, request, nowMillis, null, sinceIndex);
         if (served.answered() > 0) {
             return send(store, request, served);
         }
@@ -177,7 +178,7 @@ public final class StoreReads {
         return send(store, request, served);
     }
 
-    private int send(PartitionStore store, BatchRequest request, Served served) {
+    private int send(PartitionStore store, BatchRequest request, ServedReads served) {
         require(store == stores.apply(request.partition()), "only the present store answers reads");
         expect(served.answered() <= Math.max(0, request.commandCount()), "each read has at most one result");
         if (!served.watched().isEmpty()) {

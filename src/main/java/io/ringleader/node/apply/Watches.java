@@ -7,7 +7,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
 import io.ringleader.store.PartitionStore;
-import io.ringleader.store.Served;
+import io.ringleader.store.ServedReads;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.item.ItemObserver;
 import java.util.ArrayList;
@@ -47,14 +47,14 @@ public final class Watches {
         /** The gateway, or the relay that has passed its read on. */
         final int wayBack;
 
-        final Served.Watched read;
+        final ServedReads.Watched read;
 
         /** After its last notice, a gateway counts as a rival until the next change, because its next read is in flight. */
         int noticesLeft = NOTICES_PER_WATCH;
 
         boolean isOld;
 
-        Watch(BatchRequest request, Served.Watched read) {
+        Watch(BatchRequest request, ServedReads.Watched read) {
             gateway = request.origin();
             wayBack = request.from();
             this.read = read;
@@ -91,7 +91,7 @@ public final class Watches {
     }
 
     /** Called before the results of the reads are sent. */
-    void add(PartitionStore store, BatchRequest request, List<Served.Watched> reads) {
+    void add(PartitionStore store, BatchRequest request, List<ServedReads.Watched> reads) {
         OfPartition partition = partitions.computeIfAbsent(store.partition(), any -> new OfPartition(store));
         reads.forEach(read -> partition.add(new Watch(request, read)));
         aging.start();
@@ -142,7 +142,7 @@ public final class Watches {
         }
 
         void add(Watch watch) {
-            Served.Watched read = watch.read;
+            ServedReads.Watched read = watch.read;
             if (!claim.growIfSpare(claim.bytes() + watch.bytes())) {
                 return;
             }
@@ -186,7 +186,8 @@ public final class Watches {
         /** The gateway must read by itself if the key is locked, if the partition is closed, or if the item is soon due. */
         private void tell(Watch watch, List<Watch> rivals) {
             ByteWriter item = new ByteWriter();
-            Served served = store.read(times.millis(store.partition()), watch.read.again(), 1, item, ITEM_MAX_BYTES);
+            ServedReads served =
+                    store.read(times.millis(store.partition()), watch.read.again(), 1, item, ITEM_MAX_BYTES);
             if (served.watched().isEmpty()
                     || served.watched().get(0).dueInMillis() < LIFE_MILLIS
                     || item.length() > ITEM_MAX_BYTES) {

@@ -1,7 +1,7 @@
 package io.ringleader.node.cluster;
 
 import io.ringleader.config.RingRecord;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.raft.HardState;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +37,7 @@ public final class ClusterBootstrap {
     /**
      * The message of a node that does not belong to a cluster yet.
      *
-     * @param server the id that the sender has chosen for its first {@linkplain Servers server}
+     * @param server the id that the sender has chosen for its first {@linkplain ServerIds server}
      * @param founder the server from which the sender accepts a cluster; {@code HardState.NOBODY} if it accepts one
      *     from any node
      */
@@ -70,7 +70,7 @@ public final class ClusterBootstrap {
                 new TreeSet<>(ring.nodes().stream().map(RingRecord.Member::id).toList());
         this.server = server;
         this.isNew = isNew;
-        this.self = Servers.nodeOf(server);
+        this.self = ServerIds.nodeOf(server);
         if (isFounder()) {
             founder = server;
         }

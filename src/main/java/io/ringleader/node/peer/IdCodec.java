@@ -1,6 +1,6 @@
 package io.ringleader.node.peer;
 
-import io.ringleader.gateway.Fields;
+import io.ringleader.gateway.FieldCodec;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.ChannelIds;
 import java.nio.ByteBuffer;
@@ -17,11 +17,11 @@ final class IdCodec {
     static void write(ByteWriter out, IdMessage message) {
         if (message instanceof IdMessage.InUse inUse) {
             out.putByte(IN_USE);
-            Fields.writeBytes(out, inUse.ids().toByteArray());
+            FieldCodec.writeBytes(out, inUse.ids().toByteArray());
         } else if (message instanceof IdMessage.Borrow borrow) {
             out.putByte(BORROW);
             out.putInt(borrow.link());
-            Fields.writeBytes(out, borrow.usedElsewhere().toByteArray());
+            FieldCodec.writeBytes(out, borrow.usedElsewhere().toByteArray());
         } else if (message instanceof IdMessage.Lent lent) {
             out.putByte(LENT);
             out.putInt(lent.link());
@@ -40,6 +40,6 @@ final class IdCodec {
 
     /** Ignores bits that stand for no id. */
     private static BitSet readIds(ByteBuffer in) {
-        return BitSet.valueOf(Fields.readBytes(in)).get(0, ChannelIds.PROXIES);
+        return BitSet.valueOf(FieldCodec.readBytes(in)).get(0, ChannelIds.PROXIES);
     }
 }

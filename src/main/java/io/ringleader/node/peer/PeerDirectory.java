@@ -7,7 +7,7 @@ import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.NodeConfig;
 import io.ringleader.config.RingRecord;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.loop.Clock;
 import io.ringleader.net.peer.AddressBook;
 import io.ringleader.net.peer.Peers;
@@ -162,7 +162,7 @@ public final class PeerDirectory {
             }
         }
         for (PartitionGroup group : replicas.groups()) {
-            group.raft.configuration().servers().forEach(server -> now.add(Servers.nodeOf(server)));
+            group.raft.configuration().servers().forEach(server -> now.add(ServerIds.nodeOf(server)));
         }
         now.remove(self);
         now.retainAll(book.entries().keySet());

@@ -6,7 +6,7 @@ import static io.ringleader.invariant.Invariant.require;
 import io.ringleader.config.ClusterRecord;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
@@ -173,7 +173,7 @@ public final class RevertGuard {
         if (!entry.isEntered()) {
             // The log loop may be creating the first replicas of this node again, with their old id.
             long first = entry.logId();
-            entry.ring().ring().partitionsOf(Servers.nodeOf(first)).forEach(each -> reverted.put(each, first));
+            entry.ring().ring().partitionsOf(ServerIds.nodeOf(first)).forEach(each -> reverted.put(each, first));
         }
         replicas.groups().forEach(group -> reverted.put(group.partition, group.raft.id()));
         aloneSinceNanos.clear();
@@ -245,7 +245,7 @@ public final class RevertGuard {
         Optional<RingRecord> confirmed = alone.isEmpty() ? Optional.empty() : entry.confirmedRing();
         Set<Integer> awaited = confirmed
                 .map(record ->
-                        unheardNodes(record, Servers.nodeOf(alone.get(0).raft.id())))
+                        unheardNodes(record, ServerIds.nodeOf(alone.get(0).raft.id())))
                 .orElse(Set.of());
         if (!awaited.isEmpty() && !awaited.equals(lastAwaited)) {
             log.warn(
@@ -258,7 +258,7 @@ public final class RevertGuard {
         Optional<Ring> ring = confirmed.filter(any -> awaited.isEmpty()).map(RingRecord::ring);
         long nowNanos = clock.monotonicNanos();
         for (PartitionGroup group : alone) {
-            List<Integer> self = List.of(Servers.nodeOf(group.raft.id()));
+            List<Integer> self = List.of(ServerIds.nodeOf(group.raft.id()));
             if (ring.isEmpty() || !ring.get().replicas(group.partition).equals(self)) {
                 aloneSinceNanos.remove(group.partition);
             } else if (nowNanos - aloneSinceNanos.computeIfAbsent(group.partition, any -> nowNanos) >= QUIET_NANOS) {

@@ -4,7 +4,7 @@ import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.isAudited;
 import static io.ringleader.invariant.Invariant.require;
 
-import io.ringleader.gateway.Durations;
+import io.ringleader.gateway.DurationHistogram;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
@@ -110,12 +110,12 @@ public final class LogWriter implements Closeable {
             DiskSpace space,
             long freeBytes,
             long bytes,
-            Durations.Histogram syncs,
+            DurationHistogram.Histogram syncs,
             long setAsideMillis,
             boolean lacksSnapshot,
             List<String> oldDirectories) {
         public static final LogFacts UNKNOWN =
-                new LogFacts(DiskSpace.UNKNOWN, -1, 0, new Durations().copy(), 0, false, List.of());
+                new LogFacts(DiskSpace.UNKNOWN, -1, 0, new DurationHistogram().copy(), 0, false, List.of());
     }
 
     /** Is notified when writes are durable, and when the log or the disk gets full. */
@@ -150,7 +150,7 @@ public final class LogWriter implements Closeable {
     private final LoopRef<? extends Listener> listener;
     private final LoopRef<SnapshotKeeper> snapshots;
     private final Ticker deleting;
-    private final Durations syncs = new Durations();
+    private final DurationHistogram syncs = new DurationHistogram();
     private volatile long syncCount;
     private long bufferedToken;
     private long durableToken;

@@ -19,7 +19,7 @@ import java.util.Optional;
 final class AppendSender {
     private record Follower(int partition, long server) {}
 
-    private final OtherNodes others;
+    private final PeerSender others;
     private final PayloadReads reads;
     private final GroupSnapshots snapshots;
     /** For the payloads that are being read. */
@@ -27,7 +27,7 @@ final class AppendSender {
     /** By follower: the messages that wait while the payloads of an earlier message are being read. */
     private final Map<Follower, ArrayDeque<AppendEntries>> waiting = new HashMap<>();
 
-    AppendSender(OtherNodes others, PayloadReads reads, GroupSnapshots snapshots, Budget budget) {
+    AppendSender(PeerSender others, PayloadReads reads, GroupSnapshots snapshots, Budget budget) {
         this.budget = budget;
         this.others = others;
         this.reads = reads;

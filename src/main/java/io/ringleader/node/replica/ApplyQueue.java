@@ -5,7 +5,7 @@ import static io.ringleader.invariant.Invariant.expect;
 import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.budget.Budget;
-import io.ringleader.gateway.Durations;
+import io.ringleader.gateway.DurationHistogram;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.LoopRef;
@@ -50,10 +50,10 @@ final class ApplyQueue {
     private final Stall stall = new Stall();
 
     /** How long writes took from their proposal by this node until they were committed. */
-    final Durations quorum = new Durations();
+    final DurationHistogram quorum = new DurationHistogram();
 
-    private final Groups groups;
-    private final RaftWatch watch;
+    private final GroupTable groups;
+    private final RaftEventReporter watch;
     private final Clock clock;
 
     private boolean hangs;
@@ -70,12 +70,12 @@ final class ApplyQueue {
 
     /** @param readMaxBytes the most bytes that may be read from the disk at once */
     ApplyQueue(
-            Groups groups,
+            GroupTable groups,
             LoopRef<StoreHost> store,
             Loop raftLoop,
             Clock clock,
             PayloadReads reads,
-            RaftWatch watch,
+            RaftEventReporter watch,
             long readMaxBytes,
             Budget budget) {
         this.groups = groups;

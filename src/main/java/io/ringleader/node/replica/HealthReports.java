@@ -1,6 +1,6 @@
 package io.ringleader.node.replica;
 
-import static io.ringleader.gateway.Servers.nodeOf;
+import static io.ringleader.gateway.ServerIds.nodeOf;
 import static io.ringleader.invariant.Invariant.audit;
 
 import io.ringleader.loop.Clock;
@@ -27,14 +27,14 @@ final class HealthReports {
     private record Report(Health health, long atNanos) {}
 
     private final int self;
-    private final Groups groups;
-    private final OtherNodes others;
+    private final GroupTable groups;
+    private final PeerSender others;
     private final long heartbeatNanos;
     private final Map<Integer, Report> reports = new HashMap<>();
     private Health own;
     private long sentNanos;
 
-    HealthReports(int self, boolean reluctant, Groups groups, OtherNodes others, long heartbeatNanos) {
+    HealthReports(int self, boolean reluctant, GroupTable groups, PeerSender others, long heartbeatNanos) {
         this.groups = groups;
         this.self = self;
         own = new Health(false, false, false, reluctant, Health.Syncs.FAST);

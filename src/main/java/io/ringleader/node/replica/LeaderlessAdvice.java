@@ -1,6 +1,6 @@
 package io.ringleader.node.replica;
 
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.loop.Clock;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Message;
@@ -47,10 +47,10 @@ final class LeaderlessAdvice {
 
     private record Replica(int partition, long server) {}
 
-    private final Groups groups;
+    private final GroupTable groups;
     private final HealthReports health;
-    private final OtherNodes others;
-    private final Pauses pauses;
+    private final PeerSender others;
+    private final PauseDetector pauses;
     private final long heardNanos;
     /** When each replica has last taken part in a preliminary vote. Older times are removed at each check. */
     private final Map<Replica, Long> heard = new HashMap<>();
@@ -60,7 +60,8 @@ final class LeaderlessAdvice {
     private final Map<Cause, Long> nextAdviceNanos = new EnumMap<>(Cause.class);
     private long nextCheckNanos = Long.MIN_VALUE;
 
-    LeaderlessAdvice(Groups groups, HealthReports health, OtherNodes others, Pauses pauses, RaftTimes times) {
+    LeaderlessAdvice(
+            GroupTable groups, HealthReports health, PeerSender others, PauseDetector pauses, RaftTimes times) {
         this.groups = groups;
         this.health = health;
         this.others = others;
@@ -126,16 +127,16 @@ final class LeaderlessAdvice {
         if (!group.raft.isVoter() && !group.isReverted()) {
             // A learner gets no requests for votes, so it cannot tell whether the connected voters have their data.
             // A voter on this node is an earlier replica, whose data is lost.
-            int self = Servers.nodeOf(group.raft.id());
+            int self = ServerIds.nodeOf(group.raft.id());
             LongPredicate isConnected =
-                    voter -> Servers.nodeOf(voter) != self && health.isConnected(Servers.nodeOf(voter));
+                    voter -> ServerIds.nodeOf(voter) != self && health.isConnected(ServerIds.nodeOf(voter));
             return group.raft.configuration().isMajority(isConnected) ? Cause.UNKNOWN : withoutMajority();
         }
         LongPredicate takesPart = voter ->
                 voter == group.raft.id() ? !group.isReverted() : heard.containsKey(new Replica(group.partition, voter));
         // Such a voter may take no part in elections, although it has its data.
-        LongPredicate hasBadDisk = voter -> health.isConnected(Servers.nodeOf(voter))
-                && !health.of(Servers.nodeOf(voter), nowNanos).hasFastDisk();
+        LongPredicate hasBadDisk = voter -> health.isConnected(ServerIds.nodeOf(voter))
+                && !health.of(ServerIds.nodeOf(voter), nowNanos).hasFastDisk();
         if (group.raft.configuration().isMajority(takesPart.and(hasBadDisk.negate()))) {
             return Cause.LATE_ANSWERS;
         }
@@ -144,7 +145,7 @@ final class LeaderlessAdvice {
             return Cause.DISKS;
         }
         // Suppose this node has a new address, and DNS still has the old address: healthy voters cannot answer.
-        LongPredicate cannotAnswer = voter -> others.isOneWay(Servers.nodeOf(voter));
+        LongPredicate cannotAnswer = voter -> others.isOneWay(ServerIds.nodeOf(voter));
         return group.raft.configuration().isMajority(hasData.or(cannotAnswer)) ? Cause.ONE_WAY : withoutMajority();
     }
 

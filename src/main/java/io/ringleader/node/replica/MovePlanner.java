@@ -1,6 +1,6 @@
 package io.ringleader.node.replica;
 
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -71,7 +71,7 @@ final class MovePlanner {
     static VoterChange next(
             List<Voter> voters, List<Learner> announced, List<Integer> wanted, Map<Integer, String> zones) {
         List<Learner> learners = announced.stream()
-                .filter(learner -> wanted.contains(Servers.nodeOf(learner.server())))
+                .filter(learner -> wanted.contains(ServerIds.nodeOf(learner.server())))
                 .toList();
         List<Voter> alive = voters.stream()
                 .filter(voter -> voter.health() != VoterState.DEAD)
@@ -88,12 +88,12 @@ final class MovePlanner {
             next = replace(voters, alive, learners, wanted, zones);
             boolean addsNode = next.stream().anyMatch(server -> !hasNode(servers(voters), server));
             boolean shrinks = next.size() < voters.size();
-            List<Integer> nodes = next.stream().map(Servers::nodeOf).toList();
+            List<Integer> nodes = next.stream().map(ServerIds::nodeOf).toList();
             if (((addsNode || shrinks) && exposesZone(nodes, wanted, zones))
                     || (shrinks && exposesRemovedZone(nodes, zones))) {
                 List<Long> last = Stream.concat(
                                 servers(alive).stream(), learners.stream().map(Learner::server))
-                        .filter(server -> wanted.contains(Servers.nodeOf(server)))
+                        .filter(server -> wanted.contains(ServerIds.nodeOf(server)))
                         .toList();
                 next = last.size() == wanted.size() ? last : servers(voters);
             }
@@ -123,27 +123,27 @@ final class MovePlanner {
         int size =
                 usable >= wanted.size() ? wanted.size() : Math.min(wanted.size(), Math.max(voters.size(), oddUsable));
         List<Long> next = new ArrayList<>(servers(alive));
-        next.removeIf(server -> !wanted.contains(Servers.nodeOf(server)));
+        next.removeIf(server -> !wanted.contains(ServerIds.nodeOf(server)));
 
         int addedMax = size > voters.size() ? size : Math.max(1, (size - 1) / 2);
         List<Long> present = servers(voters);
         learners.stream()
                 .sorted(Comparator.comparing((Learner learner) -> !learner.isBeingFilled())
                         .thenComparing(learner -> !hasNode(present, learner.server()))
-                        .thenComparing(learner -> wanted.indexOf(Servers.nodeOf(learner.server()))))
+                        .thenComparing(learner -> wanted.indexOf(ServerIds.nodeOf(learner.server()))))
                 .limit(Math.min(addedMax, size - next.size()))
                 .forEach(learner -> next.add(learner.server()));
 
         // The fittest of the other voters keep the remaining places, if possible in zones that have no place yet.
         List<String> taken =
-                next.stream().map(server -> zones.get(Servers.nodeOf(server))).toList();
+                next.stream().map(server -> zones.get(ServerIds.nodeOf(server))).toList();
         Predicate<String> isTaken = zone -> zone != null && taken.contains(zone);
         List<Voter> others = voters.stream()
                 .filter(voter -> !hasNode(next, voter.server()))
                 .sorted(Comparator.comparing((Voter voter) -> !alive.contains(voter))
-                        .thenComparing(voter -> isTaken.test(zones.get(Servers.nodeOf(voter.server()))))
+                        .thenComparing(voter -> isTaken.test(zones.get(ServerIds.nodeOf(voter.server()))))
                         .thenComparing(voter -> alive.contains(voter) ? voter.health() : VoterState.DEAD)
-                        .thenComparing(voter -> !wanted.contains(Servers.nodeOf(voter.server()))))
+                        .thenComparing(voter -> !wanted.contains(ServerIds.nodeOf(voter.server()))))
                 .limit(size - next.size())
                 .toList();
         next.addAll(servers(others));
@@ -188,6 +188,6 @@ final class MovePlanner {
     }
 
     private static boolean isSameNode(long one, long other) {
-        return Servers.nodeOf(one) == Servers.nodeOf(other);
+        return ServerIds.nodeOf(one) == ServerIds.nodeOf(other);
     }
 }

@@ -20,8 +20,8 @@ final class PayloadReads {
     /** A leader whose reads hang could neither apply its log nor fill a follower. */
     final Stall stall = new Stall();
 
-    private final RaftLinks links;
-    /** See {@link Pauses#runningNanos}. */
+    private final RaftLoopOutputs links;
+    /** See {@link PauseDetector#runningNanos}. */
     private final LongSupplier runningNanos;
 
     private final GroupCommit groupCommit;
@@ -29,7 +29,8 @@ final class PayloadReads {
     /** The buffer into which entries are read from the disk; null before the first read. Used only by the read loop. */
     private ByteBuffer buffer;
 
-    PayloadReads(RaftLinks links, LongSupplier runningNanos, GroupCommit groupCommit, Consumer<Runnable> raftLoop) {
+    PayloadReads(
+            RaftLoopOutputs links, LongSupplier runningNanos, GroupCommit groupCommit, Consumer<Runnable> raftLoop) {
         this.links = links;
         this.runningNanos = runningNanos;
         this.groupCommit = groupCommit;

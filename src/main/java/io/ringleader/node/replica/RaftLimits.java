@@ -1,7 +1,7 @@
 package io.ringleader.node.replica;
 
 import io.ringleader.budget.Budget;
-import io.ringleader.config.Budgets;
+import io.ringleader.config.BudgetSizes;
 import io.ringleader.config.Limits;
 
 /**
@@ -10,7 +10,7 @@ import io.ringleader.config.Limits;
  * @param memoryBytes room for the items of all partitions together
  * @param itemHeapBytes how much heap the items may take, including the holes that removed items leave; 0 if unknown
  * @param readMaxBytes how many bytes of log entries are read from the disk at once. A larger entry is read alone
- * @param uncommitted this budget and the next three are explained in {@link Budgets}
+ * @param uncommitted this budget and the next three are explained in {@link BudgetSizes}
  */
 public record RaftLimits(
         long memoryBytes,
@@ -25,7 +25,7 @@ public record RaftLimits(
     private static final long READ_MAX_BYTES = 4 << 20;
 
     public static RaftLimits of(Limits limits) {
-        Budgets budgets = limits.budgets();
+        BudgetSizes budgets = limits.budgets();
         return new RaftLimits(
                 limits.memoryBytes(),
                 limits.itemHeapBytes(),

@@ -40,7 +40,7 @@ final class ReadLeases {
     private final Raft raft;
     private Leases times;
     private final HealthReports health;
-    private final OtherNodes others;
+    private final PeerSender others;
 
     // As a holder
     private long readNanos = NEVER;
@@ -57,7 +57,7 @@ final class ReadLeases {
     /** The end of the log at the tick before the last. A voter gets a lease only if it has acknowledged this entry. */
     private long dueIndex;
 
-    ReadLeases(PartitionGroup group, Leases times, HealthReports health, OtherNodes others) {
+    ReadLeases(PartitionGroup group, Leases times, HealthReports health, PeerSender others) {
         this.group = group;
         this.raft = group.raft;
         this.times = times;

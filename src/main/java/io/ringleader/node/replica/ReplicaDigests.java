@@ -1,6 +1,6 @@
 package io.ringleader.node.replica;
 
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.store.command.StateDigest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -79,7 +79,7 @@ public final class ReplicaDigests {
                                 "Partition {}: the state of node {} after entry {} differs from that of nodes {}. It is replaced by"
                                         + " a copy of theirs. Check the memory of its machine",
                                 partition,
-                                Servers.nodeOf(server),
+                                ServerIds.nodeOf(server),
                                 index,
                                 nodes(right));
                     });
@@ -96,7 +96,7 @@ public final class ReplicaDigests {
 
     private static List<Integer> nodes(Iterable<Long> servers) {
         List<Integer> nodes = new ArrayList<>();
-        servers.forEach(server -> nodes.add(Servers.nodeOf(server)));
+        servers.forEach(server -> nodes.add(ServerIds.nodeOf(server)));
         return nodes;
     }
 

@@ -5,7 +5,7 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.budget.Budget;
 import io.ringleader.gateway.BatchResult;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.loop.Loop;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.persist.LogWriter;
@@ -27,31 +27,31 @@ final class ReplicaLifecycle {
 
     /** The parts that keep something for each replica. */
     record Parts(
-            Groups groups,
+            GroupTable groups,
             GroupCommit groupCommit,
             ApplyQueue applyQueue,
             GroupSnapshots snapshots,
             MemoryShares shares,
             ReplicaReads reads,
-            Leaderships leaderships) {}
+            LeadershipTicker leaderships) {}
 
-    private final Groups groups;
+    private final GroupTable groups;
     private final GroupCommit groupCommit;
     private final ApplyQueue applyQueue;
     private final GroupSnapshots snapshots;
     private final MemoryShares shares;
     private final ReplicaReads reads;
-    private final Leaderships leaderships;
+    private final LeadershipTicker leaderships;
     private final RaftFactory rafts;
     private final Budget uncommitted;
-    private final RaftLinks links;
+    private final RaftLoopOutputs links;
     private final Loop loop;
     private final ReplicaTrash trash;
 
     /** Partitions whose replica this node has deleted, while some data of the replica is still on the disk. */
     private final Set<Integer> deleting = new HashSet<>();
 
-    ReplicaLifecycle(Parts parts, RaftFactory rafts, Budget uncommitted, RaftLinks links, Loop loop) {
+    ReplicaLifecycle(Parts parts, RaftFactory rafts, Budget uncommitted, RaftLoopOutputs links, Loop loop) {
         groups = parts.groups;
         groupCommit = parts.groupCommit;
         applyQueue = parts.applyQueue;
@@ -110,8 +110,8 @@ final class ReplicaLifecycle {
         applyQueue.restart(group, group.raft.commitIndex());
         group.takeAllRequests()
                 .forEach(request -> links.resultSender()
-                        .sendResult(request.from(), BatchResult.lost(request.id(), Servers.NO_NODE)));
-        links.router().run(router -> router.onLeaderChanged(partition, Servers.NO_NODE));
+                        .sendResult(request.from(), BatchResult.lost(request.id(), ServerIds.NO_NODE)));
+        links.router().run(router -> router.onLeaderChanged(partition, ServerIds.NO_NODE));
         recordDeletion(group);
         log.info("Partition {}: this node has no replica any more", partition);
     }

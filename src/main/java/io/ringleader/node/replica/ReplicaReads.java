@@ -5,7 +5,7 @@ import static io.ringleader.invariant.Invariant.require;
 import io.ringleader.config.Leases;
 import io.ringleader.gateway.BatchRequest;
 import io.ringleader.gateway.BatchResult;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
@@ -32,13 +32,13 @@ public final class ReplicaReads {
     private static final int SEARCHED_MAX = 4_096;
 
     private final int self;
-    private final Groups groups;
+    private final GroupTable groups;
     private final Loop loop;
     private final Clock clock;
     private final HealthReports health;
     private final ApplyQueue applyQueue;
     private final ReadRounds rounds;
-    private final OtherNodes others;
+    private final PeerSender others;
     private final ResultSender sender;
 
     /** By partition. */
@@ -48,13 +48,13 @@ public final class ReplicaReads {
 
     ReplicaReads(
             int self,
-            Groups groups,
+            GroupTable groups,
             Loop loop,
             Clock clock,
             HealthReports health,
             ApplyQueue applyQueue,
             ReadRounds rounds,
-            RaftLinks links) {
+            RaftLoopOutputs links) {
         this.self = self;
         this.groups = groups;
         this.loop = loop;
@@ -185,7 +185,7 @@ public final class ReplicaReads {
         // routers search for the leader, and would take this node for the leader if it answered.
         boolean isNear = request.from() == self || request.isInZone();
         if (group == null || !(group.raft.isLeader() || isNear || leases.leadersWaitNanos() > 0)) {
-            refuse(request, group == null ? Servers.NO_NODE : group.leader());
+            refuse(request, group == null ? ServerIds.NO_NODE : group.leader());
         } else if (group.raft.isLeader() && !group.proposals.knowsTime()) {
             // Raft could not confirm this read yet, and would keep all reads until it can. So keep only the newest
             // reads of each node here.

@@ -9,7 +9,7 @@ import java.util.Optional;
  * Puts the state of a replica into the {@link Trash} before the node gives up its files. The log loop finds the entries,
  * and the snapshot loop copies them.
  */
-record ReplicaTrash(RaftLinks links, GroupCommit groupCommit, Loop loop) {
+record ReplicaTrash(RaftLoopOutputs links, GroupCommit groupCommit, Loop loop) {
     /**
      * Runs {@code giveUp} on the raft loop when the trash has the state, or has no room for it. The actions of one
      * replica run in the order of the calls.

@@ -16,11 +16,11 @@ import java.util.TreeMap;
 public final class ResultOutbox implements ResultSender {
     private final int self;
     private final LoopRef<Router> router;
-    private final LoopRef<OtherNodes> others;
+    private final LoopRef<PeerSender> others;
     private List<BatchResult> toRouter = new ArrayList<>();
     private Map<Integer, List<BatchResult>> toOthers = new TreeMap<>();
 
-    public ResultOutbox(int self, LoopRef<Router> router, LoopRef<OtherNodes> others) {
+    public ResultOutbox(int self, LoopRef<Router> router, LoopRef<PeerSender> others) {
         this.self = self;
         this.router = router;
         this.others = others;

@@ -59,7 +59,7 @@ final class SnapshotSchedule<P> {
     /** How many bytes the node has written to its log since the snapshot was begun. */
     private long loggedBytes;
 
-    private SnapshotRoom room = SnapshotRoom.PLENTY;
+    private SnapshotDiskReserve room = SnapshotDiskReserve.PLENTY;
     /** The size of the last snapshot. About as much room becomes free when its predecessor is deleted. */
     private long previousBytes;
 
@@ -139,7 +139,7 @@ final class SnapshotSchedule<P> {
 
     /** Called when the size of the new snapshot is known. */
     void expect(long bytes, DiskSpace space) {
-        room = SnapshotRoom.of(bytes, space, previousBytes);
+        room = SnapshotDiskReserve.of(bytes, space, previousBytes);
     }
 
     /** Called when the snapshot loop gets the next piece to write. */
@@ -147,7 +147,7 @@ final class SnapshotSchedule<P> {
         holdsUntilNanos = nowNanos + HOLD_NANOS;
     }
 
-    /** Returns whether new entries have to wait, see {@link SnapshotRoom}. */
+    /** Returns whether new entries have to wait, see {@link SnapshotDiskReserve}. */
     boolean holdsBackLog(long nowNanos) {
         return isLogAhead() && nowNanos - holdsUntilNanos < 0;
     }

@@ -4,7 +4,7 @@ import static io.ringleader.invariant.Invariant.expect;
 
 /**
  * Notices that another loop, such as the log or the store, has work from the raft loop and finishes none of it. All
- * times are {@linkplain Pauses#runningNanos running times}, because the other loop cannot work while the process pauses.
+ * times are {@linkplain PauseDetector#runningNanos running times}, because the other loop cannot work while the process pauses.
  */
 final class Stall {
     private long handed;

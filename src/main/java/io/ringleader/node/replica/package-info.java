@@ -17,13 +17,13 @@
  *   reads                   ReplicaReads, ReadRounds, ReadRound, ReadLeases, LeaseNote
  *   who leads               LeaderRule, LeaderPolicy, Leadership, Leaderships, EarlyElection, Backoff
  *   slow nodes              HealthReports, Health, Pauses, Stall
- *   snapshots               GroupSnapshots, SnapshotState, SnapshotSchedule, SnapshotRoom
+ *   snapshots               GroupSnapshots, SnapshotState, SnapshotSchedule, SnapshotDiskReserve
  *   replicas come and go    Replicas, MovePlanner, ReplicaLifecycle, GroupLoader, RaftFactory, ReplicaTrash
  *   memory for entries      Backpressure, Unsynced, PayloadReads
  *   memory for items        MemoryShares, Evictions, Shortage
  *   checks                  ReplicaComparison, ReplicaDigests, LastWrites
- *   reports for operators   RaftWatch, LastElection, LeaderlessAdvice
- *   links and settings      RaftLinks, OtherNodes, ResultOutbox, RaftLimits, RaftTimes
+ *   reports for operators   RaftEventReporter, LastElection, LeaderlessAdvice
+ *   links and settings      RaftLoopOutputs, PeerSender, ResultOutbox, RaftLimits, RaftTimes
  * </pre>
  *
  * <p>Only the raft loop uses the classes of this package, unless a comment names another loop.

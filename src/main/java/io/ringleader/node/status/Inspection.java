@@ -3,8 +3,8 @@ package io.ringleader.node.status;
 import io.ringleader.budget.Ledger;
 import io.ringleader.config.Limits;
 import io.ringleader.config.RingRecord;
-import io.ringleader.gateway.Durations;
-import io.ringleader.gateway.routing.Outages;
+import io.ringleader.gateway.DurationHistogram;
+import io.ringleader.gateway.routing.LostNodeTimes;
 import io.ringleader.gateway.session.ClientServices;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;
@@ -39,7 +39,7 @@ public final class Inspection {
     private record RaftFacts(
             List<ReplicaFacts> replicas,
             NodeFacts.Moves moves,
-            Durations.Histogram quorum,
+            DurationHistogram.Histogram quorum,
             int closedPartitions,
             long damagedSnapshots,
             boolean areWritesRefused,
@@ -130,7 +130,7 @@ public final class Inspection {
     }
 
     private NodeFacts.Other other(int node) {
-        Outages.Times outage = parts.router().routes.outages.of(node);
+        LostNodeTimes.Times outage = parts.router().routes.outages.of(node);
         return new NodeFacts.Other(node, parts.readiness().reaches(node), outage.lostMillis(), outage.backMillis());
     }
 

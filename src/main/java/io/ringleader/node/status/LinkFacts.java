@@ -1,6 +1,6 @@
 package io.ringleader.node.status;
 
-import io.ringleader.gateway.Durations.Histogram;
+import io.ringleader.gateway.DurationHistogram.Histogram;
 import java.util.Optional;
 
 /**

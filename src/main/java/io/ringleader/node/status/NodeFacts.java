@@ -1,6 +1,6 @@
 package io.ringleader.node.status;
 
-import io.ringleader.gateway.Durations.Histogram;
+import io.ringleader.gateway.DurationHistogram.Histogram;
 import io.ringleader.gateway.session.ClientStats;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.ringleader.node.status;
 
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.node.apply.StoreHost;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.status.ReplicaReport.Follower;
@@ -65,7 +65,7 @@ public record ReplicaFacts(
                 false,
                 report.term(),
                 report.leader(),
-                Servers.nodeOf(raft.votedFor()),
+                ServerIds.nodeOf(raft.votedFor()),
                 report.lastIndex(),
                 report.commitIndex(),
                 report.appliedIndex(),
@@ -85,7 +85,7 @@ public record ReplicaFacts(
 
     private static List<Integer> voters(Configuration configuration) {
         return Stream.concat(configuration.voters().stream(), configuration.lastVoters().stream())
-                .map(Servers::nodeOf)
+                .map(ServerIds::nodeOf)
                 .distinct()
                 .sorted()
                 .toList();

@@ -1,6 +1,6 @@
 package io.ringleader.node.status;
 
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.memcached.StatsLines;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.node.apply.StoreHost;
@@ -132,7 +132,7 @@ public record ReplicaReport(
         Map<Integer, Follower> byNode = new TreeMap<>();
         for (FollowerStatus status : raft.followers()) {
             Follower follower = new Follower(
-                    Servers.nodeOf(status.server()),
+                    ServerIds.nodeOf(status.server()),
                     status.lagEntries(),
                     Sync.valueOf(status.sync().name()));
             byNode.merge(follower.node(), follower, (one, other) -> one.lag() < other.lag() ? one : other);

@@ -7,7 +7,7 @@ import io.ringleader.config.NodeConfig;
 import io.ringleader.config.Schema;
 import io.ringleader.config.Setting;
 import io.ringleader.gateway.SettingsInForce;
-import io.ringleader.gateway.session.Watchers;
+import io.ringleader.gateway.session.WatchEventSender;
 import io.ringleader.memcached.MemcachedNames;
 import io.ringleader.memcached.StatsWriter;
 import io.ringleader.net.peer.ClusterVersion;
@@ -67,7 +67,7 @@ record SettingsStatistics(
         values.put("flush_enabled", yesNo(!inForce.get(Schema.REFUSE_FLUSH_ALL)));
         long idleMillis = config.get(Schema.CLIENT_IDLE);
         values.put("idle_timeout", (idleMillis + 999) / 1_000);
-        values.put("watcher_logbuf_size", Watchers.OUTPUT_MAX_BYTES);
+        values.put("watcher_logbuf_size", WatchEventSender.OUTPUT_MAX_BYTES);
     }
 
     private void cluster(Map<String, Object> values) {

@@ -38,13 +38,13 @@ public final class CommandExecutor {
     /** The number that the last {@link #compute} computed. */
     private long computed;
 
-    private final GeneralExecutor general;
+    private final WriteExecutor general;
     private final ItemDraft draft = new ItemDraft();
 
     public CommandExecutor(Items items, StoreCounters counters) {
         this.items = items;
         this.counters = counters;
-        general = new GeneralExecutor(this, items, counters);
+        general = new WriteExecutor(this, items, counters);
     }
 
     /** See {@code PartitionStore.release}. */
@@ -145,7 +145,7 @@ public final class CommandExecutor {
             items.cached.onRead(item, nowMillis);
         }
         if (c.op() == Op.FETCH) {
-            GeneralExecutor.look(c, item, nowMillis, results);
+            WriteExecutor.look(c, item, nowMillis, results);
         } else if (item == null) {
             ResultWriter.code(results, Result.MISS);
         } else if (c.op() == Op.LOOK) {

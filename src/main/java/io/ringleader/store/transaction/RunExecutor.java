@@ -11,10 +11,10 @@ import io.ringleader.store.command.Part;
 import io.ringleader.store.command.PartReader;
 import io.ringleader.store.execute.AccessHints;
 import io.ringleader.store.execute.CommandExecutor;
-import io.ringleader.store.execute.GeneralExecutor;
 import io.ringleader.store.execute.ResultWriter;
 import io.ringleader.store.execute.StoreCounters;
 import io.ringleader.store.execute.StoreCounters.Counter;
+import io.ringleader.store.execute.WriteExecutor;
 import io.ringleader.store.item.Item;
 import io.ringleader.store.item.ItemDraft;
 import io.ringleader.store.item.Items;
@@ -202,7 +202,7 @@ public final class RunExecutor {
         long mostBytes = resultBytes
                 + (item == null
                         ? ResultWriter.fetchedBytes(reader.keyLength(), 0)
-                        : GeneralExecutor.resultBytes(reader, item));
+                        : WriteExecutor.resultBytes(reader, item));
         return mostBytes <= Marks.size("bytes of the results of a run", 512, RESULTS_MAX_BYTES)
                 && changedBytes <= changesMaxBytes;
     }

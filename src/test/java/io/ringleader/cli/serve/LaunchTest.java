@@ -8,7 +8,7 @@ import io.ringleader.config.HeapLimits;
 import io.ringleader.config.Limits;
 import io.ringleader.process.HeapNote;
 import io.ringleader.process.Machine;
-import io.ringleader.process.Resources;
+import io.ringleader.process.ResourceFit;
 import io.ringleader.process.Sizing;
 import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.disk.FileDisk;
@@ -179,8 +179,10 @@ class LaunchTest {
     void adviceForDataFollowsTheNoteUnlessItIsOutOfDate() {
         HeapLimits limits = new HeapLimits(Limits.usual(64 * MIB, MIB, 10_000), 16, 0, true);
 
-        assertThat(Resources.heapMiBForData(limits, 600 * MIB, 293 * MIB, 186)).isEqualTo(limits.heapMiBFor(293 * MIB));
-        assertThat(Resources.heapMiBForData(limits, 600 * MIB, 73 * MIB, 186)).isEqualTo(limits.heapMiBFor(600 * MIB));
+        assertThat(ResourceFit.heapMiBForData(limits, 600 * MIB, 293 * MIB, 186))
+                .isEqualTo(limits.heapMiBFor(293 * MIB));
+        assertThat(ResourceFit.heapMiBForData(limits, 600 * MIB, 73 * MIB, 186))
+                .isEqualTo(limits.heapMiBFor(600 * MIB));
     }
 
     @Test

@@ -169,7 +169,7 @@ class RouterZoneTest extends RouterHarness {
 
     @Test
     void onlyAZoneWithoutNodesCausesAWarning() {
-        try (CapturedLog log = new CapturedLog(Routes.class)) {
+        try (CapturedLog log = new CapturedLog(DetourTable.class)) {
             adopt(Map.of(NEAR, "here", LEADER, "there", 4, "far"));
             assertThat(log.warnings()).isEmpty();
             adopt(Map.of(NEAR, "far", LEADER, "there", 4, "far"));

@@ -285,7 +285,7 @@ class ClientSessionTest extends SessionHarness {
         client.takesOutput = false;
         client.says(("gat 60 " + key + "\r\n").repeat(50));
         answerGats();
-        assertThat(Answers.FIRST_BUFFER_BYTES + side.heldBytes())
+        assertThat(ReplyMemory.FIRST_BUFFER_BYTES + side.heldBytes())
                 .isLessThanOrEqualTo(2 * ClientSide.ANSWERS_MAX_BYTES + 8_100);
     }
 
@@ -394,7 +394,7 @@ class ClientSessionTest extends SessionHarness {
     @Test
     void staleItemsWaitWhileTheClientDoesNotReadThem() {
         requestStaleItems();
-        assertThat(Answers.FIRST_BUFFER_BYTES + side.heldBytes())
+        assertThat(ReplyMemory.FIRST_BUFFER_BYTES + side.heldBytes())
                 .isLessThanOrEqualTo(2 * ClientSide.ANSWERS_MAX_BYTES + 8_100);
     }
 

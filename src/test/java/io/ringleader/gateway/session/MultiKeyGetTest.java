@@ -165,7 +165,7 @@ class MultiKeyGetTest extends SessionHarness {
                 .startsWith("VALUE " + one)
                 .doesNotContain(two);
         answer(side.next(), HEARD + 1, HEARD + 1, two, large, 2);
-        assertThat(client.heard()).startsWith("SERVER_ERROR not read: a transaction has changed");
+        assertThat(client.heard()).startsWith("SERVER_ERROR not read: a key has changed");
     }
 
     @Test
@@ -184,7 +184,7 @@ class MultiKeyGetTest extends SessionHarness {
         client.drains();
         answer(side.next(), 2, 0, two, large, 2);
 
-        assertThat(client.heard()).startsWith("SERVER_ERROR not read: a transaction has changed");
+        assertThat(client.heard()).startsWith("SERVER_ERROR not read: a key has changed");
     }
 
     @Test
@@ -231,6 +231,6 @@ class MultiKeyGetTest extends SessionHarness {
                     .at(HEARD + 1, 0, new long[] {HEARD + 1, HEARD + 1}));
         }
 
-        assertThat(client.heard()).contains("SERVER_ERROR not read: a transaction has changed");
+        assertThat(client.heard()).contains("SERVER_ERROR not read: a key has changed");
     }
 }

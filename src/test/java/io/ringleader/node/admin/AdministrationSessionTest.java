@@ -6,7 +6,7 @@ import static io.ringleader.memcached.BinaryPackets.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.gateway.BatchResult;
-import io.ringleader.gateway.session.Watchers;
+import io.ringleader.gateway.session.WatchEventSender;
 import io.ringleader.memcached.Credentials;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Client;
@@ -142,7 +142,7 @@ class AdministrationSessionTest {
             client.says(("get " + key + "\r\n").repeat(50));
             open.answer(open.next(), Result.MISS);
         }
-        assertThat(watcher.pendingBytesMax).isLessThanOrEqualTo(Watchers.OUTPUT_MAX_BYTES);
+        assertThat(watcher.pendingBytesMax).isLessThanOrEqualTo(WatchEventSender.OUTPUT_MAX_BYTES);
         int seen = watcher.heard().split("\n").length - 1;
         assertThat(seen).isBetween(1_000, 4_999);
         watcher.drains();

@@ -3,7 +3,7 @@ package io.ringleader.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.RingRecord;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.node.cluster.ClusterBootstrap.NewNode;
 import io.ringleader.raft.HardState;
@@ -66,7 +66,7 @@ class ClusterBootstrapTest {
                     cluster,
                     keeping,
                     bootstrap.greeting().founder(),
-                    Servers.nodeOf(server) == 1 ? kept : followers);
+                    ServerIds.nodeOf(server) == 1 ? kept : followers);
         }
 
         Member onNewNode(int node, NewNode heard) {

@@ -10,7 +10,7 @@ import io.ringleader.config.ClusterSettings;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
 import io.ringleader.config.Schema;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.it.KeptBytes;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.MemoryDisk;
@@ -41,7 +41,7 @@ class ClusterEntryTest {
     /** Always returns the same number, so a node always gets the same server id. */
     private static final RandomGenerator RANDOM = () -> 0x1234_5678L << 17;
 
-    private static final long SERVER = Servers.draw(1, RANDOM);
+    private static final long SERVER = ServerIds.draw(1, RANDOM);
     private static final Cluster CLUSTER =
             new Cluster(77, new TreeMap<>(Map.of(1, SERVER, 2, 2L, 3, 3L)), CONFIG.ringRecord());
 

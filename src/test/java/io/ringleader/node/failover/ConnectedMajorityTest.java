@@ -3,7 +3,7 @@ package io.ringleader.node.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.RingRecord;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.lab.sim.ClusterOptions;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
@@ -662,7 +662,7 @@ class ConnectedMajorityTest {
             return;
         }
         List<Integer> voters = cluster.rafts(leader).get(partition).configuration().voters().stream()
-                .map(Servers::nodeOf)
+                .map(ServerIds::nodeOf)
                 .toList();
         for (int voter : voters) {
             assertThat(2 * voters.stream().filter(node -> node % 3 == voter % 3).count())

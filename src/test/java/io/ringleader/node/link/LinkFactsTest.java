@@ -2,7 +2,7 @@ package io.ringleader.node.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.gateway.Durations.Histogram;
+import io.ringleader.gateway.DurationHistogram.Histogram;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import io.ringleader.gateway.Fields;
+import io.ringleader.gateway.FieldCodec;
 import io.ringleader.gateway.link.LinkCodec;
 import io.ringleader.gateway.link.LinkMessage;
 import io.ringleader.net.CapturedLog;
@@ -208,7 +208,7 @@ class LinkFuzzTest {
                 + (op == Op.ARITHMETIC ? 1 + Integer.bitCount(options & Options.VIVIFY) : 0);
         LongStream.generate(this::number).limit(operands).forEach(out::putLong);
         if (op == Op.STORE) {
-            Fields.writeBytes(out, value);
+            FieldCodec.writeBytes(out, value);
         }
     }
 

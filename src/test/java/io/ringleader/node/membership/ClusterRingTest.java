@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.RingRecord;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.node.SteadyWriter;
@@ -207,7 +207,7 @@ class ClusterRingTest {
             cluster.crash(7);
             int leader = cluster.leaderOf(0);
             List<Integer> others = cluster.raft(leader).configuration().lastVoters().stream()
-                    .map(Servers::nodeOf)
+                    .map(ServerIds::nodeOf)
                     .filter(node -> node != 2)
                     .toList();
             assertThat(others).as("voters that have left the ring").hasSize(2).doesNotContain(5, 6, 7);
@@ -247,7 +247,7 @@ class ClusterRingTest {
         int other = one + 5 - dead;
         cluster.crash(dead);
         cluster.runUntil(
-                () -> raft.configuration().voters().stream().anyMatch(voter -> Servers.nodeOf(voter) == other),
+                () -> raft.configuration().voters().stream().anyMatch(voter -> ServerIds.nodeOf(voter) == other),
                 MOVED_MILLIS,
                 "the other votes");
     }
@@ -446,8 +446,8 @@ class ClusterRingTest {
     }
 
     private static boolean isFilled(Raft leader, int node) {
-        return leader.followers().stream().anyMatch(follower -> Servers.nodeOf(follower.server()) == node)
-                && leader.configuration().voters().stream().noneMatch(voter -> Servers.nodeOf(voter) == node);
+        return leader.followers().stream().anyMatch(follower -> ServerIds.nodeOf(follower.server()) == node)
+                && leader.configuration().voters().stream().noneMatch(voter -> ServerIds.nodeOf(voter) == node);
     }
 
     /** Raft counts a voter as alive for an election timeout after its last answer. */

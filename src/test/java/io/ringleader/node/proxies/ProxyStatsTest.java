@@ -2,7 +2,7 @@ package io.ringleader.node.proxies;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.gateway.session.NodeCommands;
+import io.ringleader.gateway.session.NodeOnlyCommands;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
@@ -62,13 +62,13 @@ class ProxyStatsTest {
         assertThat(client.ask("stats items")).contains("STAT items:1:number ");
         assertThat(client.ask("stats slabs")).contains("STAT 1:chunk_size ");
         assertThat(List.of(client.ask("stats cachedump 1 0"), client.ask("lru_crawler metadump all")))
-                .containsOnly("ERROR " + NodeCommands.ONLY_AT_NODES);
+                .containsOnly("ERROR " + NodeOnlyCommands.ONLY_AT_NODES);
     }
 
     @Test
     void onlyAnArgumentThatNodesKnowIsSentToTheNodes() {
         for (String argument : List.of("conns", "raft", "recovery", "ring", "memory", "transactions", "digests")) {
-            assertThat(client.ask("stats " + argument)).isEqualTo("SERVER_ERROR " + NodeCommands.ONLY_AT_NODES);
+            assertThat(client.ask("stats " + argument)).isEqualTo("SERVER_ERROR " + NodeOnlyCommands.ONLY_AT_NODES);
         }
         for (String unknown : List.of("stats nonsense", "stats extstore")) {
             assertThat(List.of(client.ask(unknown), cluster.client(1).ask(unknown)))

@@ -10,7 +10,7 @@ import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.recover.Recovery;
 import io.ringleader.cli.repartition.Repartition;
 import io.ringleader.config.ClusterConfig;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.node.OneThreadCluster;
@@ -244,7 +244,7 @@ class RevertedNodesProcedureTest {
     private boolean hasLeaderlessReplica() {
         return cluster.nodes().stream()
                 .flatMap(node -> cluster.facts(node).replicas().stream())
-                .anyMatch(replica -> replica.leader() == Servers.NO_NODE);
+                .anyMatch(replica -> replica.leader() == ServerIds.NO_NODE);
     }
 
     private boolean isSilent(int node) {

@@ -2,7 +2,7 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.node.replica.MovePlanner.Learner;
 import io.ringleader.node.replica.MovePlanner.Voter;
 import io.ringleader.node.replica.MovePlanner.VoterState;
@@ -64,7 +64,7 @@ class MovePlannerTest {
         }
 
         boolean isWanted(long server) {
-            return wanted.contains(Servers.nodeOf(server));
+            return wanted.contains(ServerIds.nodeOf(server));
         }
 
         List<Long> alive() {
@@ -158,7 +158,7 @@ class MovePlannerTest {
     @Test
     void theNextVotersAreKnownReplicasOnDifferentNodes() {
         holdsInAllStates(state -> state.usableLearners().containsAll(state.added())
-                && state.next().stream().map(Servers::nodeOf).distinct().count()
+                && state.next().stream().map(ServerIds::nodeOf).distinct().count()
                         == state.next().size());
     }
 
@@ -292,11 +292,11 @@ class MovePlannerTest {
             for (int step = 0; step < 5; step++) {
                 state = state.afterStep();
                 assertThat(hasZoneWithMajority(
-                                state.present().stream().map(Servers::nodeOf).toList()))
+                                state.present().stream().map(ServerIds::nodeOf).toList()))
                         .as("%s", state)
                         .isFalse();
             }
-            assertThat(state.present().stream().map(Servers::nodeOf)).containsExactlyInAnyOrderElementsOf(to);
+            assertThat(state.present().stream().map(ServerIds::nodeOf)).containsExactlyInAnyOrderElementsOf(to);
         }
     }
 

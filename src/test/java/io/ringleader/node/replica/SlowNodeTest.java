@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class SlowNodeTest extends RaftHostHarness {
     private static final String RECOVER = "ringleader recover";
 
-    private final CapturedLog starvation = new CapturedLog(Pauses.class);
+    private final CapturedLog starvation = new CapturedLog(PauseDetector.class);
     private final CapturedLog advice = new CapturedLog(LeaderlessAdvice.class);
 
     @AfterEach

@@ -2,7 +2,7 @@ package io.ringleader.lab.sim.check;
 
 import io.ringleader.config.Limits;
 import io.ringleader.config.Schema;
-import io.ringleader.gateway.session.NodeCommands;
+import io.ringleader.gateway.session.NodeOnlyCommands;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.Proxies;
@@ -296,7 +296,7 @@ public final class Answers {
 
         private boolean isSentToNodes(Asked asked, String error) {
             return isProxy
-                    && error.equals(NodeCommands.ONLY_AT_NODES)
+                    && error.equals(NodeOnlyCommands.ONLY_AT_NODES)
                     && OF_ONE_NODE.matcher(asked.command).lookingAt();
         }
 

@@ -1,7 +1,7 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.config.RingRecord;
-import io.ringleader.gateway.Servers;
+import io.ringleader.gateway.ServerIds;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.raft.Configuration;
 import io.ringleader.ring.Ring;
@@ -57,7 +57,7 @@ public final class ZoneWatch {
 
     private void require(int partition, Configuration voters) {
         for (String zone : dispensable) {
-            if (!voters.isMajority(voter -> !isIn(Servers.nodeOf(voter), zone))) {
+            if (!voters.isMajority(voter -> !isIn(ServerIds.nodeOf(voter), zone))) {
                 throw cluster.failure("A partition depends on one zone: " + partition + " needs " + zone);
             }
         }
