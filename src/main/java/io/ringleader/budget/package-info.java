@@ -5,7 +5,7 @@
  * part of the heap   size                                         decided by
  * collector          8 %, at least 8 MiB                          HeapLimits
  * Java and the node  10 MiB                                       HeapLimits
- * budgets            one for each kind of work, and connections   Budgets
+ * budgets            one for each kind of work, and connections   BudgetSizes
  * log                1/17 of the rest                             HeapLimits
  * items              16/17 of the rest                            HeapLimits
  * </pre>

@@ -20,7 +20,7 @@ public enum FailureKind {
     TIMING;
 
     private static final Pattern TIMEOUT =
-            Pattern.compile("SERVER_ERROR (not applied|not read(?!: a transaction has changed)|outcome unknown)");
+            Pattern.compile("SERVER_ERROR (not applied|not read(?!: a key has changed)|outcome unknown)");
 
     /** Returns the kind of failure if a command had to succeed, and has got this answer instead. */
     public static FailureKind ofAnswer(String answer) {

@@ -3,25 +3,25 @@
  * follow a {@code set} or a {@code get}, read these classes:
  *
  * <pre>
- *   ClientSession   receives the events of a connection
- *   Intake          adds each parsed request to the queue
- *   CommandQueue    holds the commands and their results
- *   Steps           sends the commands in order, and writes the replies
+ *   ClientSession      receives the events of a connection
+ *   RequestIntake      adds each parsed request to the queue
+ *   CommandQueue       holds the commands and their results
+ *   PipelineExecutor   sends the commands in order, and writes the replies
  * </pre>
  *
  * <p>Each special case has its own classes:
  *
  * <pre>
  *   a request has no memory          ClientBackpressure, LongGetMemory
- *   a result has no memory           Answers, StepMemory
+ *   a result has no memory           ReplyMemory, StepMemory
  *   a command is sent again          RepeatedReads, MultiKeyGet, RepeatedGats
- *   a command fails                  CommandDeadline, Refusals, Outcomes
- *   a client gives up, or is slow    Departure, Cancellation, SlowClientCloser
+ *   a command fails                  CommandDeadline, ErrorReplies, LocalReplies
+ *   a client gives up, or is slow    AbandonDetector, CommandCanceller, SlowClientCloser
  *   a command waits before it begins QuietGets, NoreplyBarrier, UnawaitedWrites
- *   pipelines                        CurrentStep, Together, Runs
+ *   pipelines                        CurrentStep, PipelineOrder, RunBuilder
  *   transactions                     OneShotTransactions, OpenTransaction, InteractiveTransaction
  *   logins, flush_all, stats, lists  Login, SoloCommands
- *   watch                            Watchers
+ *   watch                            WatchEventSender
  *   what only a node answers         NodeOnlyCommands, NodeQueries
  * </pre>
  *

@@ -180,7 +180,7 @@ class SessionMemoryTest extends SessionHarness {
         side.answerAll(asked -> answerWithValues(asked, 4_000, index[0]++ / 4));
         side.world.runMillis(100);
         side.answerAll(asked -> answerWithValues(asked, 4_000, 0));
-        assertThat(client.heard()).contains("VALUE").doesNotContain("a transaction has changed");
+        assertThat(client.heard()).contains("VALUE").doesNotContain("a key has changed");
     }
 
     @Test

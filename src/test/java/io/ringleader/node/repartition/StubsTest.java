@@ -155,9 +155,8 @@ class StubsTest {
     /** Restarts node 3 with damage in this directory. */
     private static void heal(StockedCluster cluster, String damaged) {
         cluster.crash(3);
-        cluster.disk(3)
-                .rot(path -> path.startsWith(damaged), damaged.equals("wal/"))
-                .orElseThrow();
+        assertThat(cluster.disk(3).rot(path -> path.startsWith(damaged), damaged.equals("wal/")))
+                .isPresent();
         assertThat(cluster.startDamaged(3)).isTrue();
         assertThat(cluster.disk(3).paths()).anyMatch(path -> path.startsWith("damaged-"));
     }
@@ -274,7 +273,8 @@ class StubsTest {
         StockedCluster cluster = withStubs(1);
         cluster.crash(1);
         MemoryDisk intact = cluster.disk(1).copy(0);
-        cluster.disk(1).rot(path -> path.startsWith(OLD + "wal/"), true).orElseThrow();
+        assertThat(cluster.disk(1).rot(path -> path.startsWith(OLD + "wal/"), true))
+                .isPresent();
         assertThat(cluster.startDamaged(1)).isFalse();
         assertThat(cluster.disk(1).paths()).containsAll(intact.paths());
     }
