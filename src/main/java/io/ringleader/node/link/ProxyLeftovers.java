@@ -60,20 +60,23 @@ public final class ProxyLeftovers {
     /** Begins to measure and to sweep. */
     public void start() {
         tick();
-        limitRefusals();
+        repeatOnStoreLoop(sweep::run, sweepNanos);
+        repeatOnStoreLoop(sweep::limitRefusals, Math.min(sweepNanos, REFUSALS_NANOS));
     }
 
     private void tick() {
         emptied.clear(); // otherwise the channels of vanished proxies would stay
         results.measureSoon();
         transactions.measureSoon();
-        env.storeLoop().execute(sweep::run);
         env.raftLoop().schedule(sweepNanos, this::tick);
     }
 
-    private void limitRefusals() {
-        env.storeLoop().execute(sweep::limitRefusals);
-        env.raftLoop().schedule(Math.min(sweepNanos, REFUSALS_NANOS), this::limitRefusals);
+    /** The store loop schedules each repetition itself, so that no tasks pile up while it hangs. */
+    private void repeatOnStoreLoop(Runnable task, long periodNanos) {
+        env.storeLoop().schedule(periodNanos, () -> {
+            task.run();
+            repeatOnStoreLoop(task, periodNanos);
+        });
     }
 
     /** Returns the batch that a leader proposes in place of this batch; empty if the leader answers BUSY instead. */
