@@ -394,4 +394,8 @@ public final class Answers {
         String line = text.substring(0, Math.min(1_000, text.length())).replaceAll("(.)\\1{9,}", "$1...");
         return line.substring(0, Math.min(200, line.length())).replaceAll("[^ -~]+", " ");
     }
+
+    public static boolean isOfUnreadyProxy(String answer) {
+        return PROXY_NOT_READY.matcher(answer).find();
+    }
 }

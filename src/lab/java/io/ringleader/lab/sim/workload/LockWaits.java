@@ -5,6 +5,7 @@ import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.check.Answers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -165,7 +166,8 @@ final class LockWaits extends PausingClients<SimCluster> {
 
         private void repeat() {
             reconnect(client, cluster.anyServer(random)).send(request(), answer -> {
-                if (answer.startsWith("SERVER_ERROR not applied")) {
+                // A proxy that does not serve never reads the name, so its error concerns only this request.
+                if (answer.startsWith("SERVER_ERROR not applied") && !Answers.isOfUnreadyProxy(answer)) {
                     throw cluster.failure(
                             "A committed waiter is reported as not applied: take" + name + " gets " + answer);
                 }

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
  * slow the bystander much. This check compares mean waits, because a fail-over may delay a single pipeline. An object runs only once.
  */
 public final class PipelinesBesideFault extends PausingClients<SimCluster> {
-    /** The keys of {@link StuckPipelines} have lower numbers. */
-    private static final int FIRST_KEY = 100;
+    /** This class deletes its keys, so they come after the own keys of all {@link Rivals}. */
+    private static final int FIRST_KEY = 1_000;
 
     private static final int BYSTANDER = 0;
     private static final int NEIGHBOURS = 4;
