@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  *       learners are filled.
  *   <li><b>A group does not shrink onto a silent voter.</b> Suppose five voters shrink to three, one of which has just lost
  *       its disk: the group would delete two sound replicas, and survive no failure. So it waits until that voter answers or is dead.
+ *   <li><b>A group does not shrink onto voters that have to leave.</b> Suppose nodes 1, 2 and 3 hand over to node 4 alone: the
+ *       only replica would be on node 1, which may be about to fail. So the group waits until node 4 has a learner.
  *   <li><b>No zone gets half of the voters on the way.</b> The voter that leaves is in the zone of the voter that
  *       enters. If that is not enough, the group takes all remaining steps at once, or waits until it can.
  * </ul>
@@ -97,7 +99,7 @@ final class MovePlanner {
                         .toList();
                 next = last.size() == wanted.size() ? last : servers(voters);
             }
-            if (shrinksOntoSilentVoter(voters, next)) {
+            if (shrinksOntoSilentVoter(voters, next) || shrinksOntoLeavingVoters(alive, next, wanted)) {
                 next = servers(voters);
             }
         }
@@ -110,6 +112,14 @@ final class MovePlanner {
                 && voters.stream()
                         .anyMatch(voter -> voter.health() == VoterState.SILENT && next.contains(voter.server()))
                 && voters.stream().anyMatch(voter -> voter.works() && !next.contains(voter.server()));
+    }
+
+    /** Returns whether the step only removes living voters, and at least half of the remaining voters have to leave, too. */
+    private static boolean shrinksOntoLeavingVoters(List<Voter> alive, List<Long> next, List<Integer> wanted) {
+        long leaving = next.stream()
+                .filter(server -> !wanted.contains(ServerIds.nodeOf(server)))
+                .count();
+        return next.size() < alive.size() && servers(alive).containsAll(next) && 2 * leaving >= next.size();
     }
 
     private static List<Long> replace(

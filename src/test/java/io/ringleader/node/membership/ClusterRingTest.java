@@ -477,6 +477,24 @@ class ClusterRingTest {
         assertThat(tried).isGreaterThan(5);
     }
 
+    @Test
+    void aGroupOnItsWayToOneNewNodeSurvivesTheLossOfItsLeader() {
+        OneThreadCluster cluster = cluster(1, 1);
+        List<Integer> voters = cluster.ring().ring().replicas(0);
+        int target = cluster.nodes().stream()
+                .filter(node -> !voters.contains(node))
+                .findFirst()
+                .orElseThrow();
+        cluster.kill(target);
+        cluster.apply(1, target);
+        cluster.runMillis(3_000);
+
+        cluster.crash(cluster.leaderOf(0));
+        cluster.start(target);
+        cluster.runUntil(() -> cluster.leaderOf(0) == target, MOVED_MILLIS, "the new node leads");
+        assertThat(cluster.client(target).value("kept")).isEqualTo("v");
+    }
+
     /** The leader removes the learners one by one, when each announces its replica. */
     @Test
     void aSingleVoterMayCancelItsGrowthWhileALearnerHangs() {

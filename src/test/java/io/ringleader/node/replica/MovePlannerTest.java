@@ -203,6 +203,14 @@ class MovePlannerTest {
     }
 
     @Test
+    void aGroupGivesUpLivingVotersOnlyForALearnerOrAWantedMajority() {
+        holdsInAllStates(state -> state.next().containsAll(state.alive())
+                || !state.added().isEmpty()
+                || 2 * state.next().stream().filter(state::isWanted).count()
+                        > state.next().size());
+    }
+
+    @Test
     void theStepsEndWithAsManyLivingVotersOnWantedNodesAsPossible() {
         holdsInAllStates(first -> {
             State state = first;
@@ -221,7 +229,13 @@ class MovePlannerTest {
                     && alive.size() % 2 == 1
                     && alive.size() + 1 < state.wanted().size()
                     && alive.stream().allMatch(state::isWanted);
-            return state.next().equals(state.present()) && (!first.hasMajority() || isAllUsed || waitsToGrow);
+            // at least half of the smaller group would have to leave
+            boolean waitsToShrink = state.usableLearners().isEmpty()
+                    && alive.size() > state.wanted().size()
+                    && 2 * alive.stream().filter(state::isWanted).count()
+                            <= state.wanted().size();
+            return state.next().equals(state.present())
+                    && (!first.hasMajority() || isAllUsed || waitsToGrow || waitsToShrink);
         });
     }
 
@@ -264,6 +278,13 @@ class MovePlannerTest {
         assertThat(shrink(VoterState.SILENT, VoterState.STORES)).hasSize(5);
         assertThat(shrink(VoterState.DEAD, VoterState.STORES)).containsExactly(1L, 2L, 4L);
         assertThat(shrink(VoterState.STORES, VoterState.SILENT)).containsExactly(1L, 2L, 3L);
+    }
+
+    @Test
+    void aGroupKeepsItsVotersUntilItsOnlyWantedNodeHasALearner() {
+        List<Voter> voters = voters(VoterState.LEADS, VoterState.STORES, VoterState.SILENT);
+        assertThat(new State(voters, learners(), List.of(5)).next()).containsExactly(1L, 2L, 3L);
+        assertThat(new State(voters, learners(5), List.of(5)).next()).containsExactly(5 + NEW);
     }
 
     /** Node n is in zone n % 3. The nodes up to {@code left} have left the ring, which does not know their zones. */
