@@ -221,15 +221,17 @@ public final class Operators {
 
     /**
      * Restarts each empty member that cannot join without an operator: its file is from before a repartition, or it reports
-     * that a second process has taken its id.
+     * that a second process has taken its id. Puts away a machine outside the ring that has such a file.
      */
     public void restartRefusedMembers() {
         RingRecord ring = cluster.ring();
-        for (int node : ring.nodeIds()) {
+        for (int node : cluster.nodes()) {
             if (cluster.isUp(node) && cluster.node(node).ring().isEmpty()) {
                 RingRecord file = cluster.configurationInForce(node).ringRecord();
-                if (ring.partitioningMistake(file).isPresent()
-                        || cluster.probe(node).isReplaced()) {
+                boolean isOutdated = ring.partitioningMistake(file).isPresent();
+                if (!ring.has(node) && isOutdated) {
+                    cluster.putAway(node);
+                } else if (ring.has(node) && (isOutdated || cluster.probe(node).isReplaced())) {
                     cluster.kill(node);
                     cluster.configure(node, cluster.file(ring));
                     scene.start(node);
