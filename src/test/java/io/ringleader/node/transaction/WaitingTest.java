@@ -167,9 +167,9 @@ class WaitingTest {
         other.ask(set(elsewhere(), 0, "1"));
         Wait wait = new Wait(200, TAKE + "\r\nincr " + elsewhere() + " 1");
         cluster.runMillis(20);
+        other.ask("delete " + elsewhere());
         cluster.nodes().forEach(node -> cluster.syncDelay(node, 120));
 
-        cluster.client(leader()).send("delete " + elsewhere(), deleted -> {});
         other.ask("delete lock");
 
         assertThat(wait.answerWithin(90)).as("after the deadline").isNull();
