@@ -3,10 +3,16 @@ package io.ringleader.lab.sim.check;
 import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.raft.HardState;
 import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
+import io.ringleader.storage.NodeLoader;
+import io.ringleader.storage.snapshot.SnapshotFiles;
+import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
 import io.ringleader.store.item.Item;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 
@@ -14,6 +20,9 @@ import java.util.stream.IntStream;
  * Gives one node of a cluster at rest a new disk twice: first behind fast links, and then behind links of little bandwidth.
  * The second refill must not need much more traffic than the first refill. The cluster must have the sizes of real nodes,
  * because a small chunk is fast on any link.
+ *
+ * <p>The two refills may come from different leaders. Each replica takes its snapshots at other times, so one leader may
+ * have a much longer log after its snapshot. The comparison allows for this difference.
  */
 public final class SlowRefill {
     private static final int ITEMS = 20;
@@ -21,6 +30,9 @@ public final class SlowRefill {
     private static final long REST_MILLIS = 5_000;
     /** For all that does not depend on the bandwidth. */
     private static final long BASE_MILLIS = 60_000;
+
+    /** @param storedBytes the size of the snapshots and entries that the leaders had to send */
+    private record Refill(long receivedBytes, long storedBytes) {}
 
     private final SimCluster cluster;
     private final int partition;
@@ -40,15 +52,16 @@ public final class SlowRefill {
         if (cluster.ring().ring().replicas(partition).size() < 3 || !writeLargeItems()) {
             return false;
         }
-        long fastBytes = refill(BASE_MILLIS);
+        Refill fast = refill(BASE_MILLIS);
         limitLinks(bitsPerSecond);
-        long slowBytes = refill(BASE_MILLIS + 2 * fastBytes * Byte.SIZE * 1_000 / bitsPerSecond);
+        Refill slow = refill(BASE_MILLIS + 2 * fast.receivedBytes() * Byte.SIZE * 1_000 / bitsPerSecond);
         limitLinks(0);
-        if (slowBytes > fastBytes * 3 / 2) {
+        long expectedBytes = fast.receivedBytes() - fast.storedBytes() + slow.storedBytes();
+        if (slow.receivedBytes() > expectedBytes * 3 / 2) {
             throw cluster.failure(
                     FailureKind.LIVENESS,
-                    "A slow link carries copies: node " + node + " has received " + slowBytes + " bytes instead of "
-                            + fastBytes);
+                    "A slow link carries copies: node " + node + " has received " + slow.receivedBytes()
+                            + " bytes instead of " + expectedBytes);
         }
         cluster.awaitEqualReplicas();
         return true;
@@ -89,8 +102,8 @@ public final class SlowRefill {
                 .sum();
     }
 
-    /** Returns how many bytes the other nodes have sent until the node votes again. */
-    private long refill(long maxMillis) {
+    /** Gives the node a new disk, and runs until the node votes again. */
+    private Refill refill(long maxMillis) {
         cluster.awaitPlacement();
         cluster.runMillis(REST_MILLIS);
         int replicas = cluster.rafts(node).size();
@@ -98,14 +111,41 @@ public final class SlowRefill {
         cluster.crash(node);
         cluster.wipe(node);
         cluster.start(node);
+        Map<Integer, Long> storedBytes = new HashMap<>();
         cluster.runUntil(
-                () -> cluster.rafts(node).values().stream()
-                                .filter(Raft::isVoter)
-                                .count()
-                        == replicas,
+                () -> {
+                    measureLeaders(storedBytes);
+                    return votingReplicas() == replicas;
+                },
                 maxMillis + cluster.options().slowWorkMillis(),
                 "node " + node + " is refilled");
-        return receivedBytes() - beforeBytes;
+        return new Refill(
+                receivedBytes() - beforeBytes,
+                storedBytes.values().stream().mapToLong(Long::longValue).sum());
+    }
+
+    private long votingReplicas() {
+        return cluster.rafts(node).values().stream().filter(Raft::isVoter).count();
+    }
+
+    /** Measures each partition once, when the node's new replica has first heard from the leader. */
+    private void measureLeaders(Map<Integer, Long> storedBytes) {
+        cluster.rafts(node).forEach((each, raft) -> {
+            if (raft.leader() != HardState.NOBODY && cluster.leaderOf(each) != 0) {
+                storedBytes.computeIfAbsent(each, this::storedBytesAtLeader);
+            }
+        });
+    }
+
+    /** Returns the size of what an empty replica needs: the whole log, or else the snapshot and the later entries. */
+    private long storedBytesAtLeader(int group) {
+        int leader = cluster.leaderOf(group);
+        Raft raft = cluster.rafts(leader).get(group);
+        if (raft.logBase().index() == 0) {
+            return raft.logBytes();
+        }
+        String path = SnapshotFiles.pathOf(NodeLoader.SNAPSHOT_DIRECTORY, new SnapshotId(group, raft.snapshot()));
+        return cluster.disk(leader).content(path).length + raft.logBytesAfterSnapshot();
     }
 
     private void limitLinks(long rate) {
