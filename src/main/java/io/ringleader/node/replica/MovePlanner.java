@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  *       its disk: the group would delete two sound replicas, and survive no failure. So it waits until that voter answers or is dead.
  *   <li><b>A group does not shrink onto voters that have to leave.</b> Suppose nodes 1, 2 and 3 hand over to node 4 alone: the
  *       only replica would be on node 1, which may be about to fail. So the group waits until node 4 has a learner.
+ *       A voter whose state differs has to leave, even if the ring names its node.
  *   <li><b>No zone gets half of the voters on the way.</b> The voter that leaves is in the zone of the voter that
  *       enters. If that is not enough, the group takes all remaining steps at once, or waits until it can.
  * </ul>
@@ -116,8 +117,9 @@ final class MovePlanner {
 
     /** Returns whether the step only removes living voters, and at least half of the remaining voters have to leave, too. */
     private static boolean shrinksOntoLeavingVoters(List<Voter> alive, List<Long> next, List<Integer> wanted) {
-        long leaving = next.stream()
-                .filter(server -> !wanted.contains(ServerIds.nodeOf(server)))
+        long leaving = alive.stream()
+                .filter(voter -> next.contains(voter.server()))
+                .filter(voter -> voter.differs() || !wanted.contains(ServerIds.nodeOf(voter.server())))
                 .count();
         return next.size() < alive.size() && servers(alive).containsAll(next) && 2 * leaving >= next.size();
     }

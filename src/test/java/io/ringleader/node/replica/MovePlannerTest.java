@@ -87,6 +87,13 @@ class MovePlannerTest {
             return new State(then, learners, wanted, zones);
         }
 
+        State withDiffering(long server) {
+            List<Voter> then = voters.stream()
+                    .map(each -> new Voter(each.server(), each.health(), each.server() == server))
+                    .toList();
+            return new State(then, learners, wanted, zones);
+        }
+
         /** Returns the state when the step is complete. */
         State afterStep() {
             List<Long> next = next();
@@ -200,6 +207,16 @@ class MovePlannerTest {
     @Test
     void aLivingVoterOnAWantedNodeStays() {
         holdsInAllStates(state -> state.alive().stream().filter(state::isWanted).allMatch(state.next()::contains));
+    }
+
+    @Test
+    void aVoterThatDiffersNeverBecomesTheOnlyLivingReplica() {
+        holdsInAllStates(state -> state.alive().size() < 2
+                || state.alive().stream()
+                        .allMatch(differing -> state.withDiffering(differing).next().stream()
+                                .filter(server -> server != differing.longValue())
+                                .anyMatch(
+                                        server -> server >= NEW || state.alive().contains(server))));
     }
 
     @Test
