@@ -108,6 +108,8 @@ final class Machine {
     private List<MemoryDisk> witnesses = List.of();
 
     private boolean isProcessUnaware;
+    /** Whether the newest process was {@linkplain #isUnaware unaware} when it started. */
+    boolean startedUnaware;
 
     private final ClusterOptions options;
 
@@ -141,7 +143,8 @@ final class Machine {
         }
         process = world.process(host, clock::trueNanosOf);
         process.clock = clock;
-        isProcessUnaware = hasSoleVoterLog();
+        startedUnaware = hasSoleVoterLog();
+        isProcessUnaware = startedUnaware;
         process.setLookUpMillis(options.lookUpMillis);
         process.waitForDisk(() -> disk.workNanos(syncNanos, options.readNanosPerByte, options.writeNanosPerByte));
         Limits limits = options.limits();

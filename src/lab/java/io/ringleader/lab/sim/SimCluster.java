@@ -386,6 +386,10 @@ public class SimCluster implements Target {
         return machines.get(id).isUnaware();
     }
 
+    public boolean startedUnaware(int id) {
+        return isUp(id) && machines.get(id).startedUnaware;
+    }
+
     /** Tells the node to stop in good order, as a SIGTERM does. The node first transfers its leaderships. */
     public void stop(int id) {
         note("node " + id + " is told to stop");

@@ -278,8 +278,18 @@ public final class Operators {
     /** Puts away each reverted machine that has left the ring and does not know it, because no node may call it. */
     public void putAwayUnaware() {
         cluster.nodes().stream()
-                .filter(node -> cluster.isUnaware(node) && !cluster.ring().has(node))
+                .filter(node -> !cluster.ring().has(node) && (cluster.isUnaware(node) || knowsNoMember(node)))
                 .forEach(cluster::putAway);
+    }
+
+    /** A last call of a member may reveal the revert, but not the ring. The node then stays silent, and can dial no member. */
+    private boolean knowsNoMember(int node) {
+        return cluster.startedUnaware(node)
+                && isUseless(cluster.configurationInForce(node).ringRecord(), node)
+                && cluster.node(node)
+                        .ring()
+                        .filter(ring -> isUseless(ring, node))
+                        .isPresent();
     }
 
     /**
