@@ -43,6 +43,12 @@ public final class HeapWatch {
     private static final Pattern OF_DATA = Pattern.compile(
             "(Entry|RaftLog|Payloads|ReleasedEntries|EntryPlaces|LogPositions|ItemPages|LargeValue|ItemTable|ExpiryIndex)\\..*");
 
+    /**
+     * A relay remembers the last few attempts of each channel, and audits this limit itself. While no partition commits,
+     * these fields may take longer to fill than all steps last.
+     */
+    private static final Set<String> OF_RELAY = Set.of("Relay.passed", "Relay.attempts", "Passed.source");
+
     /** A snapshot shares the pages of the items, and the input of simulated connections has no limit. */
     private static final Set<String> MAY_BE_LARGE = Set.of("SnapshotCapture.pages", "VirtualConnection");
     /** Any other field may take 1 / UNCOUNTED_SHARE of the heap, in addition to what the budgets count. */
@@ -184,11 +190,15 @@ public final class HeapWatch {
                 long waitingBytes = HEAP_PER_COUNTED_BYTE * waitingBytes(id);
                 long allBytes = waitingBytes + HEAP_PER_COUNTED_BYTE * dataBytes(id);
                 RetainedHeap heap = cluster.heap(id);
-                sizes.put("node " + id, new Size(heap.bytes(), allBytes));
-                heap.byField()
-                        .forEach((field, bytes) -> sizes.put(
-                                field + " of node " + id,
-                                new Size(bytes, OF_DATA.matcher(field).matches() ? allBytes : waitingBytes)));
+                Map<String, Long> fields = new TreeMap<>(heap.byField());
+                long relayBytes = OF_RELAY.stream()
+                        .mapToLong(field -> fields.getOrDefault(field, 0L))
+                        .sum();
+                fields.keySet().removeAll(OF_RELAY);
+                sizes.put("node " + id, new Size(heap.bytes() - relayBytes, allBytes));
+                fields.forEach((field, bytes) -> sizes.put(
+                        field + " of node " + id,
+                        new Size(bytes, OF_DATA.matcher(field).matches() ? allBytes : waitingBytes)));
             }
         }
         for (int proxy : cluster.proxies().all()) {
