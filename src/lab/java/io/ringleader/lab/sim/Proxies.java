@@ -2,6 +2,7 @@ package io.ringleader.lab.sim;
 
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
+import io.ringleader.config.Schema;
 import io.ringleader.proxy.ProxyFacts;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.ProxyState;
@@ -95,6 +96,11 @@ public final class Proxies {
     /** Returns the latest process of the proxy. */
     public SimProxy get(int proxy) {
         return latest.get(proxy);
+    }
+
+    /** Returns how long the server may hold a command of this time. A starting proxy holds it for up to the default timeout. */
+    public long holdMillis(int server, long sentMillis) {
+        return isProxy(server) && get(server).wasStartingAt(sentMillis) ? Schema.COMMAND.fallback() : 0;
     }
 
     /** Returns the proxies that run, and have been ready since their start. */

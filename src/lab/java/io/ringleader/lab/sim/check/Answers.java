@@ -348,19 +348,12 @@ public final class Answers {
                     asked.command.startsWith("gat") || (hasBegunTransaction && asked.command.startsWith("get"));
             int commands =
                     isByKey ? asked.command.trim().split(" ").length - (asked.command.startsWith("gat") ? 2 : 1) : 1;
-            return waitedMillis - startMillis(asked)
+            return waitedMillis - cluster.proxies().holdMillis(node, asked.sentMillis)
                             > (2 * Math.max(1 + answer.length() / wholeGetBytes(), commands) + asked.silent)
                                     * (cluster.options().commandTimeoutMillis + SLACK_MILLIS)
                     && troublesOf(asked).stream()
                             .noneMatch(each ->
                                     each.is(Fault.Trait.LATE) && (each.nodes.isEmpty() || each.nodes.contains(node)));
-        }
-
-        /** A starting proxy holds a command for up to the default timeout. */
-        private long startMillis(Asked asked) {
-            return isProxy && cluster.proxies().get(node).wasStartingAt(asked.sentMillis)
-                    ? Schema.COMMAND.fallback()
-                    : 0;
         }
 
         private List<Trouble> troublesOf(Asked asked) {

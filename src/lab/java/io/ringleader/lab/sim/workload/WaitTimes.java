@@ -31,7 +31,7 @@ record WaitTimes(Scene scene, Answers.Load load) {
     /** Called for each answer of a server to a waiter whose condition has certainly held since this time. */
     void requireInTime(int server, long sinceMillis, String what) {
         SimCluster cluster = scene.cluster();
-        long millis = cluster.nowMillis() - sinceMillis;
+        long millis = cluster.nowMillis() - sinceMillis - cluster.proxies().holdMillis(server, sinceMillis);
         List<Trouble> harm = scene.harmAt(server, sinceMillis - UNREST_MILLIS);
         boolean isExcused = harm.stream().anyMatch(each -> each.is(Fault.Trait.LATE));
         if (millis > answerMaxMillis() && !isExcused) {
