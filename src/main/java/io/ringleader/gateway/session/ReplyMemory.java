@@ -127,6 +127,7 @@ final class ReplyMemory implements Budget.Waiter {
      */
     boolean claimForGet(MultiKeyGet get, long inFlightBytes) {
         Command first = queue.get(get.first);
+        dropMarginsIfTooLarge(get);
         long end = endOfFitting(get);
         if (end < get.end && get.first != queue.head()) {
             return false;
@@ -148,6 +149,16 @@ final class ReplyMemory implements Budget.Waiter {
         }
         claim.stopWaiting();
         return true;
+    }
+
+    /** Expects no further growth of the values if the first get has no room for it. Only real sizes may divide a get. */
+    void dropMarginsIfTooLarge(MultiKeyGet get) {
+        if (get.first == queue.head() && endOfFitting(get) < get.end) {
+            for (long number = get.first; number < get.end; number++) {
+                Command read = queue.get(number);
+                read.expect(Math.min(read.expectedBytes, read.longestResultBytes));
+            }
+        }
     }
 
     /** Returns the number behind the keys of this get whose values a session can keep together, as far as is known. */

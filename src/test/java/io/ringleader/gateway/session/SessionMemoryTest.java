@@ -89,6 +89,23 @@ class SessionMemoryTest extends SessionHarness {
         assertThat(side.asked).isEmpty();
     }
 
+    /** The five values fit into one answer, but not beside a margin for further growth. */
+    @Test
+    void aGetWhoseValuesHaveGrownStaysWholeIfTheyFit() {
+        List<Budget.Claim> others = ClientSide.exhaust(answers);
+        client.says("get" + (" " + key).repeat(5) + "\r\n");
+        for (int valueBytes : List.of(3_000, 5_800)) {
+            side.answerAll(asked -> answerWithValues(asked, valueBytes, 0));
+            others.forEach(Budget.Claim::release);
+            side.settle();
+            others = ClientSide.exhaust(answers);
+        }
+
+        answerWithValues(side.next(), 5_800, 0);
+
+        assertThat(client.heard().split("VALUE")).hasSize(6);
+    }
+
     @Test
     void aLongGetWhoseKeysFindNoRoomIsBusyAfterTheTimeout() {
         ClientSide.exhaust(open);
