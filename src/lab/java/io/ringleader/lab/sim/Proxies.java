@@ -98,9 +98,11 @@ public final class Proxies {
         return latest.get(proxy);
     }
 
-    /** Returns how long the server may hold a command of this time. A starting proxy holds it for up to the default timeout. */
+    /** Returns how long the server may hold a command of this time. A proxy holds it until it is ready, or for the default timeout. */
     public long holdMillis(int server, long sentMillis) {
-        return isProxy(server) && get(server).wasStartingAt(sentMillis) ? Schema.COMMAND.fallback() : 0;
+        return isProxy(server)
+                ? Math.min(Schema.COMMAND.fallback(), Math.max(0, get(server).readyMillis - sentMillis))
+                : 0;
     }
 
     /** Returns the proxies that run, and have been ready since their start. */

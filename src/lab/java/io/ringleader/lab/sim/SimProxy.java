@@ -128,11 +128,6 @@ public final class SimProxy {
         process.standStill(millis * Clock.NANOS_PER_MILLI);
     }
 
-    /** Returns whether this process had not yet become ready at this time. */
-    public boolean wasStartingAt(long millis) {
-        return millis <= readyMillis;
-    }
-
     public boolean isAwake() {
         return process.isAlive() && !process.isStandingStill();
     }

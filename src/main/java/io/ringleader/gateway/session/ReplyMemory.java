@@ -5,6 +5,7 @@ import static io.ringleader.invariant.Invariant.expect;
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Regions;
 import io.ringleader.store.transaction.RunExecutor;
+import java.util.function.BooleanSupplier;
 
 /**
  * Claims memory for the results and the unread replies of one session. A result counts from the moment at which its
@@ -127,7 +128,9 @@ final class ReplyMemory implements Budget.Waiter {
      */
     boolean claimForGet(MultiKeyGet get, long inFlightBytes) {
         Command first = queue.get(get.first);
-        dropMarginsIfTooLarge(get);
+        if (get.first == queue.head()) {
+            shrinkMargins(get, () -> endOfFitting(get) < get.end);
+        }
         long end = endOfFitting(get);
         if (end < get.end && get.first != queue.head()) {
             return false;
@@ -151,14 +154,26 @@ final class ReplyMemory implements Budget.Waiter {
         return true;
     }
 
-    /** Expects no further growth of the values if the first get has no room for it. Only real sizes may divide a get. */
-    void dropMarginsIfTooLarge(MultiKeyGet get) {
-        if (get.first == queue.head() && endOfFitting(get) < get.end) {
+    /**
+     * Halves the margins for growing values until the get fits, so that only real sizes divide a get. Returns false if the
+     * get is too large even without margins.
+     */
+    boolean shrinkMargins(MultiKeyGet get, BooleanSupplier isTooLarge) {
+        while (isTooLarge.getAsBoolean()) {
+            boolean hadMargin = false;
             for (long number = get.first; number < get.end; number++) {
                 Command read = queue.get(number);
-                read.expect(Math.min(read.expectedBytes, read.longestResultBytes));
+                int marginBytes = read.expectedBytes - read.longestResultBytes;
+                if (marginBytes > 0) {
+                    hadMargin = true;
+                    read.expect(read.longestResultBytes + marginBytes / 2);
+                }
+            }
+            if (!hadMargin) {
+                return false;
             }
         }
+        return true;
     }
 
     /** Returns the number behind the keys of this get whose values a session can keep together, as far as is known. */

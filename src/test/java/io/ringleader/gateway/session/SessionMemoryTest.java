@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.budget.Budget;
 import io.ringleader.budget.Ledger;
 import io.ringleader.gateway.BatchResult;
+import io.ringleader.memcached.BinaryPackets;
 import io.ringleader.memcached.ProtocolLimits;
 import io.ringleader.node.ClientSide;
 import io.ringleader.node.ClientSide.Asked;
@@ -89,9 +90,28 @@ class SessionMemoryTest extends SessionHarness {
         assertThat(side.asked).isEmpty();
     }
 
-    /** The five values fit into one answer, but not beside a margin for further growth. */
+    /** The five values fit into one answer, but only beside a small margin for further growth. */
     @Test
     void aGetWhoseValuesHaveGrownStaysWholeIfTheyFit() {
+        growValuesWhileRoomIsShort();
+
+        answerWithValues(side.next(), 5_800, 0);
+
+        assertThat(client.heard().split("VALUE")).hasSize(6);
+    }
+
+    @Test
+    void aGetNearItsLimitKeepsAMarginForAValueThatGrowsAgain() {
+        growValuesWhileRoomIsShort();
+
+        byte[] same = ClientSide.value(key, 5_800);
+        byte[] results = BinaryPackets.join(ClientSide.value(key, 5_900), same, same, same, same);
+        side.respond(BatchResult.ok(side.next().request().id(), 5, results).at(0, 0, new long[] {0}));
+
+        assertThat(client.heard().split("VALUE")).hasSize(6);
+    }
+
+    private void growValuesWhileRoomIsShort() {
         List<Budget.Claim> others = ClientSide.exhaust(answers);
         client.says("get" + (" " + key).repeat(5) + "\r\n");
         for (int valueBytes : List.of(3_000, 5_800)) {
@@ -100,10 +120,6 @@ class SessionMemoryTest extends SessionHarness {
             side.settle();
             others = ClientSide.exhaust(answers);
         }
-
-        answerWithValues(side.next(), 5_800, 0);
-
-        assertThat(client.heard().split("VALUE")).hasSize(6);
     }
 
     @Test
