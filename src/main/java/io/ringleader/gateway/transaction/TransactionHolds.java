@@ -30,9 +30,11 @@ public final class TransactionHolds {
     private static final long COMMAND_BYTES = 16;
     /**
      * How long to wait until the prepared transactions in a held partition have ended. This is short, because new
-     * transactions have to wait meanwhile.
+     * transactions have to wait meanwhile. A slow cluster gets {@link #WAIT_ROUND_TRIPS}, but at most half of a command timeout.
      */
-    private static final long MAX_WAIT_NANOS = 1_000_000_000L;
+    private static final long WAIT_NANOS = 1_000_000_000L;
+
+    private static final int WAIT_ROUND_TRIPS = 4;
 
     private static final long NO_WAIT = 0;
     /**
@@ -143,14 +145,14 @@ public final class TransactionHolds {
             if (earlier != null) {
                 giveTurnAfter(earlier, nowNanos);
             }
-            poll(command, MAX_WAIT_NANOS, onDone);
+            poll(command, WAIT_NANOS, onDone);
         } else if (makeRoomForHold(nowNanos)) {
             long beginNanos = earlier == null ? Math.max(nowNanos, nextHoldNanos) : nowNanos;
             ofClients.put(holder, new Span(beginNanos, beginNanos + Clock.NANOS_PER_MILLI * millis));
             expect(ofClients.size() <= CLIENT_HOLDS_MAX, "the holds of clients are limited");
             coordinator.after(beginNanos - nowNanos, () -> {
                 if (ofClients.containsKey(holder)) {
-                    poll(command, MAX_WAIT_NANOS, onDone);
+                    poll(command, WAIT_NANOS, onDone);
                 } else {
                     onDone.accept(Answers.refused("the hold was released before it began"));
                 }
@@ -241,7 +243,7 @@ public final class TransactionHolds {
      * @param onDone receives a failure; empty if there was none
      */
     public void askAll(Encodable command, Consumer<Optional<Failure>> onDone) {
-        poll(command, MAX_WAIT_NANOS, answers -> onDone.accept(answers.failure));
+        poll(command, WAIT_NANOS, answers -> onDone.accept(answers.failure));
     }
 
     /** @param waitNanos for so long, a partition with a prepared transaction is asked again */
@@ -261,7 +263,8 @@ public final class TransactionHolds {
     private final class Poll implements ResultHandler {
         private final Encodable command;
         private final Consumer<Answers> onDone;
-        private final long lateNanos;
+        private final long beganNanos = clock.monotonicNanos();
+        private final long waitNanos;
         /** By partition: when it was last asked. */
         private final long[] askedNanos = new long[router.partitions()];
 
@@ -271,7 +274,7 @@ public final class TransactionHolds {
 
         Poll(Encodable command, long waitNanos, Consumer<Answers> onDone) {
             this.command = command;
-            lateNanos = clock.monotonicNanos() + waitNanos;
+            this.waitNanos = waitNanos;
             this.onDone = onDone;
         }
 
@@ -285,7 +288,8 @@ public final class TransactionHolds {
             byte vote = ResultReader.first(results, offset, end).vote();
             long nowNanos = clock.monotonicNanos();
             roundTripNanos = Math.max(roundTripNanos, nowNanos - askedNanos[(int) partition]);
-            boolean isLate = nowNanos - lateNanos >= 0;
+            long slowNanos = Math.min(WAIT_ROUND_TRIPS * roundTripNanos, coordinator.timeoutNanos() / 2);
+            boolean isLate = waitNanos == NO_WAIT || nowNanos - beganNanos >= Math.max(waitNanos, slowNanos);
             if (vote == Vote.BUSY && failure.isEmpty() && !isLate) {
                 coordinator.soon(() -> ask((int) partition)); // a prepared transaction usually ends very soon
                 return;

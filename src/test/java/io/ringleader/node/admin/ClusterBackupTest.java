@@ -144,6 +144,19 @@ class ClusterBackupTest {
     }
 
     @Test
+    void aHoldWaitsForAPreparedTransactionAlthoughOneCommitTakesOverASecond() {
+        OneThreadCluster cluster = running(7, options -> options.commandTimeoutMillis = 14_000);
+        String transaction =
+                TextClient.transaction("delete " + cluster.keyOf(0, 0) + "\r\ndelete " + cluster.keyOf(1, 0) + "\r\n");
+        cluster.client(1).ask(transaction);
+        cluster.nodes().forEach(node -> cluster.syncDelay(node, 700));
+        cluster.client(1).send(transaction, answer -> {});
+        cluster.runMillis(100);
+
+        assertThat(cluster.client(2).ask(HOLD + 16_000)).isEqualTo("OK");
+    }
+
+    @Test
     void aHoldThatIsReleasedWhileItWaitsNeverBegins() {
         OneThreadCluster cluster = running(7).withLatency();
         TextClient backup = cluster.client(1);
