@@ -30,7 +30,7 @@ public final class TransactionHolds {
     private static final long COMMAND_BYTES = 16;
     /**
      * How long to wait until the prepared transactions in a held partition have ended. This is short, because new
-     * transactions have to wait meanwhile. A slow cluster gets {@link #WAIT_ROUND_TRIPS}, but at most half of a command timeout.
+     * transactions have to wait meanwhile. A slow cluster gets {@link #WAIT_ROUND_TRIPS}, within {@link #maxWaitNanos}.
      */
     private static final long WAIT_NANOS = 1_000_000_000L;
 
@@ -152,7 +152,7 @@ public final class TransactionHolds {
             expect(ofClients.size() <= CLIENT_HOLDS_MAX, "the holds of clients are limited");
             coordinator.after(beginNanos - nowNanos, () -> {
                 if (ofClients.containsKey(holder)) {
-                    poll(command, WAIT_NANOS, onDone);
+                    poll(command, maxWaitNanos(millis), onDone);
                 } else {
                     onDone.accept(Answers.refused("the hold was released before it began"));
                 }
@@ -160,6 +160,11 @@ public final class TransactionHolds {
         } else {
             onDone.accept(Answers.refused("too many backups hold transactions, try again later"));
         }
+    }
+
+    /** Asking again renews a hold, so the wait ends well before the hold does. A backup asks for a longer hold in each attempt. */
+    private long maxWaitNanos(int holdMillis) {
+        return Math.max(WAIT_NANOS, Math.min(Clock.NANOS_PER_MILLI * holdMillis, coordinator.timeoutNanos()) / 2);
     }
 
     /**
@@ -246,9 +251,9 @@ public final class TransactionHolds {
         poll(command, WAIT_NANOS, answers -> onDone.accept(answers.failure));
     }
 
-    /** @param waitNanos for so long, a partition with a prepared transaction is asked again */
-    private void poll(Encodable command, long waitNanos, Consumer<Answers> onDone) {
-        Poll poll = new Poll(command, waitNanos, onDone);
+    /** @param maxWaitNanos for at most so long, a partition with a prepared transaction is asked again */
+    private void poll(Encodable command, long maxWaitNanos, Consumer<Answers> onDone) {
+        Poll poll = new Poll(command, maxWaitNanos, onDone);
         openPolls++;
         for (int partition = 0; partition < router.partitions(); partition++) {
             poll.ask(partition);
@@ -264,7 +269,7 @@ public final class TransactionHolds {
         private final Encodable command;
         private final Consumer<Answers> onDone;
         private final long beganNanos = clock.monotonicNanos();
-        private final long waitNanos;
+        private final long maxWaitNanos;
         /** By partition: when it was last asked. */
         private final long[] askedNanos = new long[router.partitions()];
 
@@ -272,9 +277,9 @@ public final class TransactionHolds {
         private int missing = router.partitions();
         private Optional<Failure> failure = Optional.empty();
 
-        Poll(Encodable command, long waitNanos, Consumer<Answers> onDone) {
+        Poll(Encodable command, long maxWaitNanos, Consumer<Answers> onDone) {
             this.command = command;
-            this.waitNanos = waitNanos;
+            this.maxWaitNanos = maxWaitNanos;
             this.onDone = onDone;
         }
 
@@ -288,8 +293,8 @@ public final class TransactionHolds {
             byte vote = ResultReader.first(results, offset, end).vote();
             long nowNanos = clock.monotonicNanos();
             roundTripNanos = Math.max(roundTripNanos, nowNanos - askedNanos[(int) partition]);
-            long slowNanos = Math.min(WAIT_ROUND_TRIPS * roundTripNanos, coordinator.timeoutNanos() / 2);
-            boolean isLate = waitNanos == NO_WAIT || nowNanos - beganNanos >= Math.max(waitNanos, slowNanos);
+            long waitNanos = Math.min(maxWaitNanos, Math.max(WAIT_NANOS, WAIT_ROUND_TRIPS * roundTripNanos));
+            boolean isLate = nowNanos - beganNanos >= waitNanos;
             if (vote == Vote.BUSY && failure.isEmpty() && !isLate) {
                 coordinator.soon(() -> ask((int) partition)); // a prepared transaction usually ends very soon
                 return;
