@@ -33,6 +33,10 @@ final class Captures {
 
     private record Replica(int partition, NodeTarget node, boolean leads) {}
 
+    private interface Work {
+        void run() throws IOException, InterruptedException;
+    }
+
     /** By partition: the replicas that send it. The leader is the first, unless it is missing or late. */
     final List<Deque<Source>> sources = new ArrayList<>();
 
@@ -87,7 +91,7 @@ final class Captures {
         try (NodeConnection gateway = connect(gateways.get(0))) {
             reply = gateway.ask("backup moment " + holder + " " + heldMillis);
         } catch (IOException e) {
-            endHold(gateways.subList(1, gateways.size()));
+            endHold(holder, gateways.subList(1, gateways.size()));
             throw e;
         }
         requireOk(reply);
@@ -130,42 +134,58 @@ final class Captures {
      * Captures one replica after the other, while only transactions are held. The captures have either all writes of a
      * transaction or none, but plain writes go on between them.
      *
+     * <p>The first hold keeps transactions out, and the second hold shows which replicas are up to date. One hold cannot do both,
+     * because the gateway sends it again while a transaction is prepared. Suppose the hold expires in between, and another
+     * transaction commits: a replica that was cut off would have the hold, but lack this transaction.
+     *
      * @param gateways see {@link #takeAtOneMoment}
      */
     void takeUnderHold(List<NodeTarget> gateways, int heldMillis) throws IOException, InterruptedException {
+        int firstHolder = holder % (TransactionCommands.BACKUPS_END - 1) + 1;
+        whileHeld(gateways, firstHolder, heldMillis, () -> whileHeld(gateways, holder, heldMillis, this::openAll));
+    }
+
+    /** Each hold has its own connection, because a node releases only the last hold of a connection that breaks. */
+    private void whileHeld(List<NodeTarget> gateways, int by, int heldMillis, Work work)
+            throws IOException, InterruptedException {
         String reply;
         String ended;
         try (NodeConnection gateway = connect(gateways.get(0))) {
-            reply = gateway.ask("backup hold " + holder + " " + heldMillis);
+            reply = gateway.ask("backup hold " + by + " " + heldMillis);
             if (reply.equals("OK")) {
-                reply = openUnderHold();
+                reply = outcomeOf(work);
             }
             // end the hold even if a partition could not be captured, because new transactions wait until the hold ends
-            ended = gateway.ask("backup hold " + holder + " 0");
+            ended = gateway.ask("backup hold " + by + " 0");
         } catch (IOException e) {
-            endHold(gateways.subList(1, gateways.size()));
+            endHold(by, gateways.subList(1, gateways.size()));
             throw e;
         }
         requireOk(reply);
         requireOk(ended);
     }
 
-    /** Returns OK, or the reason why a leader or a whole partition is missing. */
-    private String openUnderHold() throws InterruptedException {
+    /** Returns OK, or the reason why the work has failed. */
+    private static String outcomeOf(Work work) throws InterruptedException {
         try {
-            openLeaders("backup ");
-            List<Replica> missing = new ArrayList<>(followers());
-            long beganNanos = outside.monotonicNanos();
-            missing.removeIf(follower -> tryOpen(follower, "backup "));
-            while (!missing.isEmpty() && outside.monotonicNanos() - beganNanos < FOLLOWERS_NANOS) {
-                outside.sleep(FOLLOWERS_NANOS / 30 / 1_000_000);
-                missing.removeIf(follower -> tryOpen(follower, "backup "));
-            }
-            requireAllPartitions();
+            work.run();
             return "OK";
         } catch (IOException e) {
             return Reason.of(e);
         }
+    }
+
+    /** @throws IOException if a leader or a whole partition is missing */
+    private void openAll() throws IOException, InterruptedException {
+        openLeaders("backup ");
+        List<Replica> missing = new ArrayList<>(followers());
+        long beganNanos = outside.monotonicNanos();
+        missing.removeIf(follower -> tryOpen(follower, "backup "));
+        while (!missing.isEmpty() && outside.monotonicNanos() - beganNanos < FOLLOWERS_NANOS) {
+            outside.sleep(FOLLOWERS_NANOS / 30 / 1_000_000);
+            missing.removeIf(follower -> tryOpen(follower, "backup "));
+        }
+        requireAllPartitions();
     }
 
     private static void requireOk(String reply) throws IOException {
@@ -175,10 +195,10 @@ final class Captures {
     }
 
     /** Ends the hold of a lost node through another node. Otherwise transactions would fail until its time is over. */
-    private void endHold(List<NodeTarget> others) {
+    private void endHold(int by, List<NodeTarget> others) {
         for (NodeTarget node : others) {
             try (NodeConnection connection = new NodeConnection(node, login, TIMEOUT_MILLIS)) {
-                connection.ask("backup hold " + holder + " 0");
+                connection.ask("backup hold " + by + " 0");
                 return;
             } catch (IOException e) {
                 // try the next node

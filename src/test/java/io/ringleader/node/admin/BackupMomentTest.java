@@ -218,8 +218,8 @@ class BackupMomentTest {
         }
 
         assertThat(cluster.raft(cluster.leaderOf(0)).lastIndex())
-                .as("only the hold of transactions and its release")
-                .isEqualTo(before + 2);
+                .as("only two holds of transactions, and their releases")
+                .isEqualTo(before + 4);
     }
 
     /** A new node has the oldest version until it has heard from all nodes. */
