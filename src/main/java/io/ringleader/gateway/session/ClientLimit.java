@@ -61,7 +61,7 @@ public final class ClientLimit {
      */
     private boolean loggedFull;
 
-    /** @param ofBackupsMax how many connections a backup needs at one node */
+    /** @param ofBackupsMax how many connections a backup needs at one node: one for each replica, and two for holds */
     public ClientLimit(long clientsMax, int ofBackupsMax) {
         this.ofBackupsMax = ofBackupsMax;
         this.clientsMax = clientsMax;

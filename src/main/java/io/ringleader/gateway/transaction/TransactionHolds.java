@@ -42,7 +42,7 @@ public final class TransactionHolds {
      * partition has no majority for longer, transactions in the other partitions no longer wait for its flush.
      */
     private static final int FLUSH_MILLIS = 2_000;
-    /** How many holds of this gateway's clients may be in force at the same time. A backup needs one. */
+    /** How many holds of this gateway's clients may be in force at the same time. A backup needs one or two. */
     private static final int CLIENT_HOLDS_MAX = 100;
 
     /** After a hold, transactions may run for this many times its length before this gateway begins the next hold. */

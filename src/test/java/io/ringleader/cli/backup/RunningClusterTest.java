@@ -79,7 +79,7 @@ class RunningClusterTest {
     void eachAttemptHoldsTransactionsWithAnotherNumber() throws Exception {
         dumps.addAll(List.of("PARTITION 0 9 0 5\r\nSERVER_ERROR lost", WHOLE));
         assertThat(backUp("leader", 1).stream()
-                        .filter(request -> request.startsWith("backup hold "))
+                        .filter(request -> request.startsWith("backup 0 "))
                         .map(request -> request.split(" ")[2])
                         .distinct())
                 .hasSize(2);

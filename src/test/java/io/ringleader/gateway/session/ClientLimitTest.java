@@ -45,12 +45,14 @@ class ClientLimitTest {
     }
 
     @Test
-    void newGuestsDoNotReplaceTheConnectionOfABackup() {
+    void newGuestsDoNotReplaceTheConnectionsOfABackup() {
         connect(CLIENTS_MAX);
-        TextClient backup = cluster.client(1);
-        assertThat(backup.ask("backup hold 77 1000")).isEqualTo("OK");
+        List<TextClient> backup = List.of(cluster.client(1), cluster.client(1), cluster.client(1));
+        assertThat(backup.get(0).ask("backup hold 78 1000")).isEqualTo("OK");
+        assertThat(backup.get(1).ask("backup hold 77 1000")).isEqualTo("OK");
+        assertThat(backup.get(2).ask("backup 0 77")).startsWith("PARTITION 0");
         connect(3 * ClientLimit.GUESTS_MAX);
-        assertThat(backup.ask("backup hold 77 0")).isEqualTo("OK");
+        assertThat(backup).noneMatch(TextClient::isClosed);
     }
 
     @Test
