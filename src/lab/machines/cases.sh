@@ -82,12 +82,11 @@ case_journal() {
         on 2 'journalctl -u ringleader -p warning -o cat' | grep WARN && ! has_logged 2 '^<[34]>'
 }
 
-# The node restarts inside its process. The proxy exits, and systemd starts it again.
+# The node and the proxy keep their processes.
 case_repartition() {
-    local node proxy
-    node=$(pid_of 1 ringleader) && proxy=$(pid_of 1 ringleader-proxy) &&
-        on 2 "ringleader repartition --config $FILE --partitions 32 --yes" &&
-        await has_restarted ringleader-proxy "$proxy" && await_service && [[ $(pid_of 1 ringleader) == "$node" ]]
+    local pids
+    pids=$(pids_on 1) && on 2 "ringleader repartition --config $FILE --partitions 32 --yes" &&
+        await_service && [[ $(pids_on 1) == "$pids" ]]
 }
 
 has_rebooted() { [[ $(init_of 1) != "$1" ]] && has_booted 1; }
