@@ -85,7 +85,10 @@ class KnownSafetyBugsTest {
         cluster.transfer(1, 2);
         Message order = cluster.network.inFlight().remove(0);
         assertThat(order).isInstanceOf(TimeoutNow.class);
-        while (cluster.node(1).raft().isTransferring()) {
+        for (int beats = 0; cluster.node(1).raft().isTransferring(); beats++) {
+            assertThat(beats)
+                    .as("heartbeats until the leader gives up the transfer")
+                    .isLessThan(1_000);
             cluster.heartbeat(1);
             cluster.settle();
         }

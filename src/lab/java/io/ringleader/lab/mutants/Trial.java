@@ -21,16 +21,16 @@ final class Trial {
     public static void main(String[] args) throws IOException {
         System.setProperty(LogSettings.LEVEL, "off");
         Optional<Mutant> mutant = args.length == 0 ? Optional.empty() : Optional.of(Mutant.named(args[0]));
-        for (Harness harness : Harness.values()) {
-            // The simulator takes minutes if it notices nothing, so the named tests run before it.
-            if (harness == Harness.SIMULATION && mutant.isPresent()) {
-                List<String> named = new ArrayList<>(mutant.get().tests());
-                named.addAll(new MutantTable(MutantTable.FILE).noticing(args[0]));
-                for (String test : named) {
-                    NamedTests.find(Trial.class.getClassLoader(), test)
-                            .ifPresent(method -> exitIfCaught(test, 1, seed -> NamedTests.run(method)));
-                }
+        // The random tests take minutes if they notice nothing, so the named tests run first.
+        if (mutant.isPresent()) {
+            List<String> named = new ArrayList<>(mutant.get().tests());
+            named.addAll(new MutantTable(MutantTable.FILE).noticing(args[0]));
+            for (String test : named) {
+                NamedTests.find(Trial.class.getClassLoader(), test)
+                        .ifPresent(method -> exitIfCaught(test, 1, seed -> NamedTests.run(method)));
             }
+        }
+        for (Harness harness : Harness.values()) {
             if (mutant.isEmpty() || harness.runs(mutant.get().packageName())) {
                 exitIfCaught(harness.toString(), harness.seeds(), harness::run);
             }
