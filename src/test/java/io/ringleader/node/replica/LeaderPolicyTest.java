@@ -115,7 +115,12 @@ class LeaderPolicyTest {
         long nowNanos = 1_000_000 * T;
         if (facts.stream().anyMatch(fact -> fact.startsWith("it has stepped down"))) {
             policy.onRoleChange(true, nowNanos);
-            while (policy.decide(commits(true), successors(), true, nowNanos).action() != Action.STEP_DOWN) {
+            for (int waits = 0;
+                    policy.decide(commits(true), successors(), true, nowNanos).action() != Action.STEP_DOWN;
+                    waits++) {
+                assertThat(waits)
+                        .as("election timeouts until the leader steps down")
+                        .isLessThan(1_000);
                 nowNanos += T;
             }
         }

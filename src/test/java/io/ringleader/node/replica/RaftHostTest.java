@@ -182,6 +182,20 @@ class RaftHostTest extends RaftHostHarness {
     }
 
     @Test
+    void aWriteGetsNoResultFromTheEntryThatHasReplacedIt() {
+        becomeLeader();
+        BatchRequest write = ask(write(10));
+        long index = group.raft.lastIndex();
+        long term = group.raft.term();
+        Entry other = new Entry(
+                index, term + 1, EntryType.COMMANDS, Command.stamped(write(20).bytes(), world.wallMillis()));
+
+        deliver(new Message.AppendEntries(3, 1, term + 1, index - 1, term, List.of(other), index));
+
+        assertThat(statusOf(write)).isEqualTo(BatchResult.Status.LOST);
+    }
+
+    @Test
     void aLeaderForLessThanABurstAnswersItsRequests() {
         assertThat(world.runUntil(() -> !sent(Message.PreVote.class).isEmpty(), 1_000))
                 .isTrue();
@@ -470,6 +484,18 @@ class RaftHostTest extends RaftHostHarness {
         }
         release(logLoop);
         assertThat(sent(Message.AppendReply.class)).hasSize(1);
+    }
+
+    @Test
+    void aFollowerWritesNoSnapshotBeforeItsTermIsDurable() {
+        logLoop.hold();
+        deliver(new Message.AppendEntries(2, 1, 5, 0, 0, List.of(new Entry(1, 5, EntryType.NOOP, new byte[0])), 1));
+        onLoop(() -> host.onLogTooLong(List.of(PARTITION)));
+        assertThat(pieces).isEmpty();
+
+        release(logLoop);
+
+        assertThat(pieces).extracting(piece -> piece.point).containsExactly(new SnapshotPoint(1, 5));
     }
 
     @Test
