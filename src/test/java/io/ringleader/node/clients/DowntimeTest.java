@@ -112,22 +112,25 @@ class DowntimeTest {
         assertThat(secondsLeft()).isBetween(536L, 540L);
     }
 
-    /** The read reaches the follower before the follower has applied the noted entry. */
+    /**
+     * The read must reach the follower before the follower has applied the noted entry. This depends on the node's own reads at
+     * its start, so the test tries many moments.
+     */
     @Test
     void theFirstReadAtAFollowerFindsNoExpiredCode() {
-        begin(3);
-        lock(10);
-        killAllFor(25_000);
-        cluster.start();
-        cluster.runUntil(
-                () -> cluster.nodes().stream()
-                        .anyMatch(node -> cluster.raft(node).isLeader()),
-                5_000,
-                "a node leads");
-        int follower = cluster.otherThan(cluster.leaderOf(0));
-        assertThat(cluster.raft(follower).commitIndex()).isZero();
-        cluster.stallLoop(follower, "store", 100);
-        assertThat(cluster.client(follower).ask("get lock")).isEqualTo("END");
+        for (int millis = 0; millis <= 600; millis += 25) {
+            for (int node = 1; node <= 3; node++) {
+                begin(3);
+                lock(10);
+                killAllFor(25_000);
+                cluster.start();
+                cluster.nodes().forEach(each -> cluster.stallLoop(each, "store", 1_100));
+                cluster.runMillis(millis);
+                assertThat(cluster.client(node).ask("get lock"))
+                        .as("node %d after %d ms", node, millis)
+                        .isEqualTo("END");
+            }
+        }
     }
 
     @Test
