@@ -16,6 +16,8 @@ import io.ringleader.store.command.Vote;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -262,6 +264,17 @@ class TwoPhaseCommitTest {
         client.says(Bank.transaction("delete " + key) + "\r\n");
         answer(Op.PREPARE, Vote.YES);
         assertThat(client.heard()).isEqualTo("STORED\r\n");
+    }
+
+    @Test
+    void aPipelineForAStuckPartitionLeavesMostOfTheBudget() {
+        long freeBytes = side.coordinator.budget.freeBytes();
+
+        client.says(IntStream.range(0, 100)
+                .mapToObj(i -> Bank.transaction("delete " + side.key(0, i), "delete " + side.key(1, i)) + "\r\n")
+                .collect(Collectors.joining()));
+
+        assertThat(side.coordinator.budget.freeBytes()).isBetween(freeBytes * 2 / 3, freeBytes * 9 / 10);
     }
 
     @Test
