@@ -53,6 +53,12 @@ class PipelineExecutorTest extends SessionHarness {
     }
 
     @Test
+    void noKeyOfAGatOvertakesAnEarlierDelete() {
+        client.says("delete " + key + "\r\ngat -1 " + sibling + " " + other + "\r\n");
+        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(0);
+    }
+
+    @Test
     void theRemainingKeysOfAFailedGatAreNotSent() {
         client.says("incr " + key + " 1\r\ngat -1 " + sibling + " " + other + "\r\nmn\r\n");
         side.fail(side.next(), Status.REFUSED);
