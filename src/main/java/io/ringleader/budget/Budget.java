@@ -127,6 +127,10 @@ public final class Budget {
     private long optionalBytes;
     /** Null while the reserve is free. */
     private Claim reserveHolder;
+    /** Null if the budget has no {@linkplain #claimForPool pool of free buffers}. */
+    private Claim pool;
+
+    private Runnable clearPool;
 
     private long usedBytes;
     private long peakBytes;
@@ -171,6 +175,17 @@ public final class Budget {
     /** Returns a claim for a holder that never waits. */
     public Claim claim() {
         return new Claim(null);
+    }
+
+    /**
+     * Returns the claim for a pool of free buffers, which may use bytes that no other holder needs. When another holder finds no room, the
+     * budget runs {@code clear} and releases this claim.
+     */
+    public Claim claimForPool(Runnable clear) {
+        expect(pool == null, "a budget has at most one pool");
+        clearPool = clear;
+        pool = claim();
+        return pool;
     }
 
     public Size size() {
@@ -374,8 +389,11 @@ public final class Budget {
             if (bytes <= 0) {
                 return true;
             }
-            if ((totalBytes > smallBytes && !waiters.isEmpty()) || !takeCommon(optionalBytes + bytes(), bytes)) {
+            if (totalBytes > smallBytes && !waiters.isEmpty()) {
                 return false;
+            }
+            if (!takeCommon(optionalBytes + bytes(), bytes)) {
+                return reclaimPool() && growIfSpare(totalBytes);
             }
             ownOptionalBytes += bytes;
             optionalBytes += bytes;
@@ -466,6 +484,8 @@ public final class Budget {
         private boolean grant(long bytes, Lane toLane, boolean isItsTurn) {
             if (bytes == 0 || takeCommon(heldIn(toLane), bytes)) {
                 addToLane(bytes);
+            } else if (reclaimPool()) {
+                return grant(bytes, toLane, isItsTurn);
             } else if (mayUseReserve(bytes, toLane, isItsTurn)) {
                 reserveHolder = this;
                 inReserveBytes += bytes;
@@ -474,6 +494,16 @@ public final class Budget {
             }
             moveTo(toLane);
             used(bytes);
+            return true;
+        }
+
+        /** Takes all bytes from the pool of another holder. Returns false if there were none. */
+        private boolean reclaimPool() {
+            if (pool == null || pool == this || pool.bytes() == 0) {
+                return false;
+            }
+            clearPool.run();
+            pool.release();
             return true;
         }
 

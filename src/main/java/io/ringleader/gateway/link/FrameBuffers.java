@@ -14,7 +14,7 @@ import java.util.List;
  * A pool of the buffers in which long frames arrive. A new buffer for each frame would often outlive a young collection,
  * and only a full collection would free it. All links of a loop share one pool. This class is not thread-safe.
  *
- * <p>The pool keeps free buffers only {@linkplain #keepIn in a budget}, and drops them if other holders wait for this budget.
+ * <p>The pool keeps free buffers only {@linkplain #keepIn in a budget}, and drops them when another holder needs the room.
  */
 public final class FrameBuffers {
     /** A buffer is longer than its first frame by 1 / SLACK_SHARE, so that slightly longer frames fit, too. */
@@ -30,11 +30,7 @@ public final class FrameBuffers {
     /** @param maxBytes the limit for all free buffers together */
     public void keepIn(Budget budget, long maxBytes) {
         keptMaxBytes = maxBytes;
-        claim = budget.claim();
-        budget.whileShort(() -> {
-            free.clear();
-            claim.release();
-        });
+        claim = budget.claimForPool(free::clear);
     }
 
     /** Returns how much of the budget the free buffers take. */

@@ -156,14 +156,30 @@ class LinkFramesTest {
     }
 
     @Test
-    void aHolderThatWaitsGetsTheMemoryOfFreeBuffers() {
+    void aHolderThatNeverWaitsGetsTheMemoryOfFreeBuffers() {
+        FrameBuffers buffers = pool(2 * LONG_BYTES);
+        byte[] kept = receive(buffers, LONG_BYTES);
+
+        assertThat(budget.claim().growIfSpare(BUDGET_BYTES - LONG_BYTES)).isTrue();
+
+        assertThat(receive(buffers, LONG_BYTES)).isNotSameAs(kept);
+    }
+
+    @Test
+    void aHolderDoesNotWaitForTheMemoryOfFreeBuffers() {
+        budget.claim().growNow(BUDGET_BYTES, 0); // takes the reserve
         receive(pool(2 * LONG_BYTES), LONG_BYTES);
-        budget.claim().growNow(BUDGET_BYTES, Budget.ANY); // takes the reserve
-        Budget.Claim holder = budget.claim(() -> {});
-        assertThat(holder.grow(BUDGET_BYTES - LONG_BYTES, Budget.ANY)).isFalse();
 
-        world.runUntil(() -> !holder.isWaiting(), 100);
+        assertThat(budget.claim(() -> {}).grow(BUDGET_BYTES - LONG_BYTES, 1)).isTrue();
+    }
 
-        assertThat(holder.bytes()).isEqualTo(BUDGET_BYTES - LONG_BYTES);
+    @Test
+    void freeBuffersStayIfAnotherHolderHasRoomBesideThem() {
+        FrameBuffers buffers = pool(2 * LONG_BYTES);
+        byte[] kept = receive(buffers, LONG_BYTES);
+
+        assertThat(budget.claim().growIfSpare(LONG_BYTES)).isTrue();
+
+        assertThat(receive(buffers, LONG_BYTES)).isSameAs(kept);
     }
 }
