@@ -178,8 +178,8 @@ public final class Budget {
     }
 
     /**
-     * Returns the claim for a pool of free buffers, which may use bytes that no other holder needs. When another holder finds no room, the
-     * budget runs {@code clear} and releases this claim.
+     * Returns the claim for a pool of free buffers, which may use bytes that no other holder needs. When another
+     * holder finds no room to grow, the budget runs {@code clear} and releases this claim.
      */
     public Claim claimForPool(Runnable clear) {
         expect(pool == null, "a budget has at most one pool");

@@ -174,6 +174,37 @@ class LinkFramesTest {
     }
 
     @Test
+    void aWaiterGetsTheMemoryOfABufferThatBecameFreeDuringItsWait() {
+        FrameBuffers buffers = pool(LONG_BYTES);
+        budget.claim().growNow(BUDGET_BYTES, 0); // takes the reserve
+        Budget.Claim earlier = budget.claim();
+        earlier.growNow(LONG_BYTES, 1);
+        Budget.Claim waiter = budget.claim(() -> {});
+        assertThat(waiter.grow(BUDGET_BYTES - LONG_BYTES, 2)).isFalse();
+        buffers.giveBack(buffers.take(LONG_BYTES / 2));
+        assertThat(buffers.keptBytes()).isPositive();
+
+        earlier.release();
+        world.runUntil(() -> !waiter.isWaiting(), 100);
+
+        assertThat(waiter.bytes()).isEqualTo(BUDGET_BYTES - LONG_BYTES);
+    }
+
+    @Test
+    void aPoolWithoutRoomForASecondBufferKeepsOne() {
+        FrameBuffers buffers = pool(4 * LONG_BYTES);
+        ByteBuffer first = buffers.take(LONG_BYTES);
+        ByteBuffer second = buffers.take(LONG_BYTES);
+        buffers.giveBack(first);
+        budget.claim().growNow(7 * LONG_BYTES, Budget.ANY);
+
+        buffers.giveBack(second);
+
+        assertThat(buffers.take(LONG_BYTES)).isSameAs(second);
+        assertThat(buffers.keptBytes()).isZero();
+    }
+
+    @Test
     void freeBuffersStayIfAnotherHolderHasRoomBesideThem() {
         FrameBuffers buffers = pool(2 * LONG_BYTES);
         byte[] kept = receive(buffers, LONG_BYTES);
