@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,12 @@ class RoundTripsTest {
         loader.ask(set("hot"));
         cluster.world().latency(480_000, 520_000);
         cluster.nodes().forEach(id -> cluster.syncDelay(id, 1));
+    }
+
+    /** A gateway remembers a contended key for a second, and the tests share the key "hot". */
+    @BeforeEach
+    void letTheGatewaysForgetEarlierTests() {
+        cluster.runMillis(1_200);
     }
 
     /** Clients that send one request after the other to random nodes. A request is a list of packets of commands. */
