@@ -30,7 +30,7 @@ help-all:
 	@$(call list,[a-z-]+)
 
 test-classes:
-	$(MVN) test-compile org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath -DexcludeGroupIds=org.teavm -Dmdep.outputFile=target/test.classpath
+	$(MVN) test-compile org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath -DexcludeGroupIds=org.teavm -Dmdep.outputFile=target/test.classpath
 
 ##@ Run
 
@@ -256,7 +256,7 @@ bench-headline: build ## Compare throughput with other systems (ARGS=--write put
 
 bench-library: CLASSES = target/libraries:$$(cat target/libraries/classpath):target/classes
 bench-library: build ## Compare the Raft library with SOFAJRaft, which it downloads
-	@$(MVN) -f src/lab/libraries org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath \
+	@$(MVN) -f src/lab/libraries org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath \
 		"-Dmdep.outputFile=$(CURDIR)/target/libraries/classpath"
 	@javac -proc:none -cp "$(CLASSES)" -d target/libraries src/lab/libraries/ThreeReplicas.java
 	@$(COMPARE).Comparison --libraries "$(CLASSES)" --seconds $(or $(SECONDS),3) --rounds $(ROUNDS) $(ARGS)

@@ -20,26 +20,26 @@
   </licenses>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-25T00:00:00Z</project.build.outputTimestamp>
 
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <tomlj.version>2.2.0</tomlj.version>
     <jctools.version>4.0.7</jctools.version>
     <prometheus.version>1.10.0</prometheus.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <archunit.version>1.5.0</archunit.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <archunit.version>1.5.1</archunit.version>
     <spymemcached.version>2.12.3</spymemcached.version>
-    <xmemcached.version>2.4.8</xmemcached.version>
-    <gson.version>2.13.2</gson.version>
+    <xmemcached.version>2.4.9</xmemcached.version>
+    <gson.version>2.15.0</gson.version>
     <jmh.version>1.37</jmh.version>
     <teavm.version>0.16.0</teavm.version>
     <test.classes.directory>test-classes</test.classes.directory>
@@ -151,7 +151,7 @@
     <dependency>
       <groupId>org.jetbrains</groupId>
       <artifactId>annotations</artifactId>
-      <version>26.0.2</version>
+      <version>26.1.0</version>
       <!-- TeaVM uses it, but does not name it as a dependency. Without it, javac warns -->
       <scope>provided</scope>
     </dependency>
@@ -199,7 +199,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.3</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -208,10 +208,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -220,7 +220,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
           <compilerArgs>
@@ -251,7 +251,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.9.1</version>
         <executions>
           <!-- ${commit}: "git archive" writes it into src/main/commit, and a clone asks git -->
           <execution>
@@ -309,7 +309,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>raft</id>
@@ -376,7 +376,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <groups>${test.groups}</groups>
@@ -409,7 +409,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <includes>
@@ -435,7 +435,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -452,7 +452,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>3.5.1</version>
         <configuration>
           <!-- Of src/lab, the jar has only what "ringleader bench" and "ringleader simulate" need. -->
           <excludes>
@@ -548,7 +548,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-install-plugin</artifactId>
-        <version>3.1.4</version>
+        <version>3.2.0</version>
         <executions>
           <!-- target/ringleader.jar is the program with all its libraries, and no dependency for other projects -->
           <execution>
@@ -635,8 +635,8 @@
                 <configuration>
                   <rules>
                     <requireJavaVersion>
-                      <version>[17,26)</version>
-                      <message>Error Prone uses the internals of javac. Set JAVA_HOME to a JDK from 17 to 25.</message>
+                      <version>[25,26)</version>
+                      <message>Error Prone uses the internals of javac. Set JAVA_HOME to JDK 25.</message>
                     </requireJavaVersion>
                   </rules>
                 </configuration>
@@ -731,7 +731,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-dependency-plugin</artifactId>
-            <version>3.9.0</version>
+            <version>3.11.0</version>
             <executions>
               <execution>
                 <phase>test-compile</phase>
@@ -762,7 +762,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-dependency-plugin</artifactId>
-            <version>3.9.0</version>
+            <version>3.11.0</version>
             <executions>
               <execution>
                 <phase>compile</phase>

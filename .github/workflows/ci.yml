@@ -8,7 +8,7 @@ permissions:
   contents: read
 jobs:
   test:
-    name: ${{ matrix.part }}, Java ${{ matrix.java }}
+    name: ${{ matrix.part }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
@@ -19,7 +19,6 @@ jobs:
           ${{ fromJSON(github.event_name == 'pull_request' && '["check"]'
           || github.event_name == 'schedule' && '["main", "long-unit", "long-processes", "large-worlds", "soak"]'
           || '["main", "long-unit", "long-processes", "large-worlds"]') }}
-        java: [17, 25]
     steps:
       - uses: actions/checkout@v6
         with:
@@ -27,22 +26,29 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - name: Install Maven
+        run: |
+          mvn -q -B dependency:unpack -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin -DoutputDirectory="$RUNNER_TEMP"
+          echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
       - name: Cache the jars of earlier releases
         if: matrix.part == 'long-processes'
         uses: actions/cache@v5
         with:
           path: target/releases/*.jar
-          key: releases-${{ matrix.java }}-${{ hashFiles('src/test/resources/releases.txt', 'src/lab/bin/release-jar.sh') }}
+          key: releases-${{ hashFiles('src/test/resources/releases.txt', 'src/lab/bin/release-jar.sh') }}
       # The key is new in each run, because GitHub never updates a cache.
       - name: Cache the records of the model checker
         if: matrix.part == 'large-worlds'
         uses: actions/cache@v5
         with:
           path: ~/.cache/ringleader/model-check
-          key: model-check-${{ matrix.java }}-${{ github.run_id }}
-          restore-keys: model-check-${{ matrix.java }}-
+          key: model-check-${{ github.run_id }}
+          restore-keys: model-check-
       # Root must use the runner's Maven repository, because only that repository is cached. mvn.sh adds its own options.
       - name: Run .ci/run
         run: >
@@ -55,7 +61,7 @@ jobs:
         if: failure() || cancelled()
         uses: actions/upload-artifact@v7
         with:
-          name: ${{ matrix.part }}-java-${{ matrix.java }}
+          name: ${{ matrix.part }}
           path: |
             target/tests.log
             target/skipped-tests.txt

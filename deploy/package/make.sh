@@ -29,9 +29,9 @@ mkdir "$root/deploy"
 cp -r deploy/{helm,kubernetes,Containerfile} "$root/deploy/"
 # java.management and jdk.management: memory and collections; java.naming and java.xml: logback; jdk.httpserver: the HTTP port;
 # jdk.net: quick acknowledgements; jdk.unsupported: queues without locks, and signals;
-# java.net.http and jdk.crypto.ec: the controller reaches Kubernetes over TLS
-jlink --add-modules java.management,jdk.management,java.naming,java.xml,jdk.httpserver,jdk.net,jdk.unsupported,java.net.http,jdk.crypto.ec \
-    --strip-debug --no-header-files --no-man-pages --compress=2 --output "$root/runtime"
+# java.net.http: the controller reaches Kubernetes
+jlink --add-modules java.management,jdk.management,java.naming,java.xml,jdk.httpserver,jdk.net,jdk.unsupported,java.net.http \
+    --strip-debug --no-header-files --no-man-pages --compress=zip-6 --output "$root/runtime"
 chmod -R u+w "$root/runtime"
 if command -v strip >/dev/null; then
     find "$root/runtime" -type f \( -name '*.so' -o -perm -u+x \) -exec strip --strip-unneeded {} +

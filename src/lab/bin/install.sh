@@ -11,7 +11,9 @@ for name; do
         memcached) [[ -n ${MEMCACHED:-} ]] || has memcached || packages+=(memcached) ;;
         promtool) has promtool || packages+=(prometheus) ;;
         chromium) [[ -n ${CHROMIUM:-} ]] || has chromium chromium-browser google-chrome || packages+=(chromium fonts-dejavu-core) ;;
-        node) has node || packages+=(nodejs) ;;
+        node) # Debian's package is too old
+            [[ $(node --version 2>/dev/null) =~ ^v(2[6-9]|[3-9][0-9]) ]] || { echo "Put Node.js 26 or newer on the PATH." >&2 && exit 1; }
+            ;;
         ip) has ip || packages+=(iproute2) ;;
         pymemcache) /usr/bin/python3 -c 'import pymemcache' 2>/dev/null || packages+=(python3-pymemcache) ;;
         python-memcached) /usr/bin/python3 -c 'import memcache' 2>/dev/null || packages+=(python3-memcache) ;;

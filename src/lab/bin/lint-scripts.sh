@@ -29,8 +29,8 @@ if ((${#python[@]})); then
     done
 fi
 if ((${#javascript[@]})); then
-    src/lab/bin/install.sh npm
-    npm install --loglevel=error --no-audit --no-fund --prefix target/eslint eslint@9.39.1 @eslint/js@9.39.1 globals@16.5.0 >/dev/null
+    src/lab/bin/install.sh node
+    npm install --loglevel=error --no-audit --no-fund --prefix target/eslint eslint@10.17.0 @eslint/js@10.0.1 globals@17.16.0 >/dev/null
     NODE_PATH=target/eslint/node_modules target/eslint/node_modules/.bin/eslint --config .ci/eslint.config.cjs "${javascript[@]}"
 fi
 if ((${#php[@]})); then

@@ -9,7 +9,7 @@ jdk=${JAVA_HOME:+$JAVA_HOME/bin/}
 mkdir -p $out/classes $out/test-classes
 
 if ! cmp -s pom.xml $out/pom.xml; then
-    src/lab/bin/mvn.sh -q -B org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath -Dmdep.outputFile=$out/libraries
+    src/lab/bin/mvn.sh -q -B org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath -Dmdep.outputFile=$out/libraries
     cp pom.xml $out/pom.xml
 fi
 
@@ -32,7 +32,7 @@ compile() {
     done < <(grep -E "^src/($roots)/" $out/stale)
     rm -f "${old[@]}"
     if ((${#sources[@]})); then
-        "${jdk}javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -J-Xms768m --release 17 -encoding UTF-8 -g -parameters -proc:none \
+        "${jdk}javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -J-Xms768m --release 25 -encoding UTF-8 -g -parameters -proc:none \
             -XDstringConcat=inline -cp "$classes:$out/classes:$(<$out/libraries)" -d "$classes" "${sources[@]}"
     fi
     sed -i -E "\\#^src/($roots)/#d" $out/stale

@@ -13,11 +13,10 @@ build_releases() {
     done
 }
 
-# Another JDK may compile to other bytes, so only JDK 17 checks the copy of the page.
 build_play() {
     make --no-print-directory play
-    if [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}javac" --version) == "javac 17"* ]] && ! cmp -s target/play/index.html docs/play.html; then
-        echo 'docs/play.html is out of date. Run "make play-copy" with JDK 17, and commit the page.' >&2
+    if ! cmp -s target/play/index.html docs/play.html; then
+        echo 'docs/play.html is out of date. Run "make play-copy", and commit the page.' >&2
         exit 1
     fi
 }

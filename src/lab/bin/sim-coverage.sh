@@ -4,13 +4,13 @@
 set -eu
 minutes=$1
 shift
-version=0.8.13
+version=0.8.16
 out=target/sim-coverage
 agent=$out/org.jacoco.agent-$version-runtime.jar
 cli=$out/org.jacoco.cli-$version-nodeps.jar
 
 for artifact in "agent:$version:jar:runtime" "cli:$version:jar:nodeps"; do
-    mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy \
+    mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
         -Dartifact="org.jacoco:org.jacoco.$artifact" -DoutputDirectory=$out
 done
 

@@ -85,7 +85,7 @@ if ! ls "$work/java/"*.jar >/dev/null 2>&1; then
         >"$work/logs/jars.log" 2>&1
 fi
 if ! ls "$work/java/"folsom-*.jar >/dev/null 2>&1; then
-    $mvn -f $scripts/folsom.xml org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies \
+    $mvn -f $scripts/folsom.xml org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies \
         -DexcludeArtifactIds=slf4j-api -DoutputDirectory="$work/java" >"$work/logs/folsom.log" 2>&1
 fi
 under_faults() { # options

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes stand-ins for the two base images of deploy/Containerfile, so that buildah needs no registry: a minimal Debian 12, and the same
-# with Debian's JDK 17. They get the names of the real images, so they are kept in a storage of their own. Needs root.
+# with this machine's JDK. They get the names of the real images, so they are kept in a storage of their own. Needs root.
 #   src/lab/container/stand-ins.sh STORAGE
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
@@ -19,5 +19,8 @@ root=$(buildah mount "$container")
 unshare --mount debootstrap --variant=minbase bookworm "$root"
 buildah config --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$container"
 buildah commit --quiet "$container" "$base"
-buildah run --isolation chroot "$container" apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless
+javac=$(readlink -f "$(command -v "${JAVA_HOME:+$JAVA_HOME/bin/}javac")")
+mkdir "$root/opt/java"
+cp -RL "${javac%/bin/javac}"/{bin,conf,include,legal,lib,release} "$root/opt/java"
+ln -s /opt/java/bin/jlink "$root/usr/local/bin/jlink"
 buildah commit --quiet "$container" "$jdk"

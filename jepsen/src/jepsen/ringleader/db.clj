@@ -138,7 +138,7 @@
 
 (defn install! [test]
   (when (= :debian (:os-name test))
-    (debian/install [:openjdk-17-jre-headless :iptables :procps :gcc :libc6-dev]))
+    (debian/install [:openjdk-25-jre-headless :iptables :procps :gcc :libc6-dev]))
   (c/exec :mkdir :-p dir)
   (doseq [[local remote] {(:jar test) (str dir "/ringleader.jar")
                           (:bin test) bin}]

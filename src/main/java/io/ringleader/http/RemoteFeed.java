@@ -9,6 +9,8 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +69,7 @@ final class RemoteFeed implements Runnable {
             }
         } catch (SocketTimeoutException e) {
             return "it does not answer";
-        } catch (IOException e) {
+        } catch (IOException | URISyntaxException e) {
             return Reason.of(e);
         }
     }
@@ -89,8 +91,8 @@ final class RemoteFeed implements Runnable {
         }
     }
 
-    private HttpURLConnection connect() throws IOException {
-        URL url = new URL("http", address.host(), address.port(), Events.OWN);
+    private HttpURLConnection connect() throws IOException, URISyntaxException {
+        URL url = new URI("http://" + address + Events.OWN).toURL();
         HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
         connection.setConnectTimeout(SILENT_MILLIS);
         connection.setReadTimeout(SILENT_MILLIS);

@@ -48,7 +48,7 @@ public final class ManualPage {
         }
     }
 
-    /** Describes this machine, for example as "2 processors (AMD EPYC), Java 17". */
+    /** Describes this machine, for example as "2 processors (AMD EPYC), Java 25". */
     public static String machine() throws IOException {
         Path info = Path.of("/proc/cpuinfo");
         String model = !Files.exists(info)

@@ -25,7 +25,7 @@ public final class MutantCompiler {
     public void compile(String what, List<SourceText> sources, Path directory) throws IOException {
         Files.createDirectories(directory);
         StringWriter messages = new StringWriter();
-        List<String> options = List.of("-proc:none", "--release", "17", "-cp", classPath, "-d", directory.toString());
+        List<String> options = List.of("-proc:none", "--release", "25", "-cp", classPath, "-d", directory.toString());
         if (!compiler.getTask(messages, null, null, options, null, sources).call()) {
             throw new IllegalStateException(what + " does not compile:\n" + messages);
         }

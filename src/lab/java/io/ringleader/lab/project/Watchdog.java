@@ -27,7 +27,6 @@ public final class Watchdog {
      *     busy machine fails no solution
      * @param onEndless gets the sentence for the student, and returns the outcome of a run that has not ended
      */
-    @SuppressWarnings("deprecation") // Java 17 has no replacement for Thread.getId
     public static <T> T run(Callable<T> run, Duration limit, Function<String, T> onEndless)
             throws InterruptedException {
         FutureTask<T> task = new FutureTask<>(run);
@@ -47,7 +46,7 @@ public final class Watchdog {
             } catch (TimeoutException e) {
                 sleptNanos += thread.getState() == Thread.State.RUNNABLE ? 0 : POLL_NANOS;
                 long usedNanos =
-                        sleptNanos + ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
+                        sleptNanos + ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId());
                 String place = usedNanos > limit.toNanos() ? StudentCode.place(thread.getStackTrace()) : "";
                 if (!place.isEmpty()) {
                     T outcome = onEndless.apply(ENDLESS + " in time" + place

@@ -26,7 +26,7 @@ final class WarmCompiler implements Closeable {
         files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(Files.createDirectories(directory)));
         StringWriter messages = new StringWriter();
         List<String> options =
-                List.of("-proc:none", "-source", "17", "--limit-modules", "java.base", "-XDstringConcat=inline");
+                List.of("-proc:none", "-source", "25", "--limit-modules", "java.base", "-XDstringConcat=inline");
         assertThat(compiler.getTask(messages, files, null, options, null, sources)
                         .call())
                 .withFailMessage(messages::toString)
