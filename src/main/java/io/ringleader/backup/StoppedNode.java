@@ -171,7 +171,7 @@ public class StoppedNode implements Closeable {
         if (group.entries().isEmpty()) {
             return new End(group.snapshot().term(), group.snapshot().index());
         }
-        Entry last = group.entries().get(group.entries().size() - 1);
+        Entry last = group.entries().getLast();
         return new End(last.term(), last.index());
     }
 

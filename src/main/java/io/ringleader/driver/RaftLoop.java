@@ -92,16 +92,12 @@ final class RaftLoop implements Transport.Receiver, Closeable {
     }
 
     private void receive(Frame frame) {
-        if (frame instanceof Frame.OfRaft ofRaft) {
-            raft.receive(ofRaft.message(), System.nanoTime());
-        } else if (frame instanceof Frame.Probe probe) {
-            transport.send(new Frame.Status(probe.from(), raft.status()));
-        } else if (frame instanceof Frame.Status report) {
-            voters.onStatus(report.status());
-        } else if (frame instanceof Frame.Forward forward) {
-            forwarding.onForward(forward);
-        } else if (frame instanceof Frame.ForwardReply reply) {
-            forwarding.onReply(reply);
+        switch (frame) {
+            case Frame.OfRaft ofRaft -> raft.receive(ofRaft.message(), System.nanoTime());
+            case Frame.Probe probe -> transport.send(new Frame.Status(probe.from(), raft.status()));
+            case Frame.Status report -> voters.onStatus(report.status());
+            case Frame.Forward forward -> forwarding.onForward(forward);
+            case Frame.ForwardReply reply -> forwarding.onReply(reply);
         }
     }
 

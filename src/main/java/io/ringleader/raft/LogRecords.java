@@ -25,23 +25,27 @@ public final class LogRecords {
     public static byte[] encode(List<? extends Durable> records) {
         ArrayOutput out = new ArrayOutput();
         for (Durable record : records) {
-            if (record instanceof HardState hardState) {
-                out.putByte(HARD_STATE);
-                out.putLong(hardState.term());
-                out.putLong(hardState.votedFor());
-            } else if (record instanceof Entry entry) {
-                out.putByte(ENTRY);
-                out.putLong(entry.index());
-                MessageCodec.writeEntry(out, entry);
-            } else if (record instanceof SnapshotPoint snapshot) {
-                out.putByte(SNAPSHOT);
-                MessageCodec.writePoint(out, snapshot);
-            } else if (record instanceof Created created) {
-                out.putByte(CREATED);
-                out.putLong(created.server());
-                MessageCodec.writeBytes(out, created.configuration().encode());
-            } else {
-                out.putByte(DELETED);
+            switch (record) {
+                case HardState hardState -> {
+                    out.putByte(HARD_STATE);
+                    out.putLong(hardState.term());
+                    out.putLong(hardState.votedFor());
+                }
+                case Entry entry -> {
+                    out.putByte(ENTRY);
+                    out.putLong(entry.index());
+                    MessageCodec.writeEntry(out, entry);
+                }
+                case SnapshotPoint snapshot -> {
+                    out.putByte(SNAPSHOT);
+                    MessageCodec.writePoint(out, snapshot);
+                }
+                case Created created -> {
+                    out.putByte(CREATED);
+                    out.putLong(created.server());
+                    MessageCodec.writeBytes(out, created.configuration().encode());
+                }
+                case Deleted _ -> out.putByte(DELETED);
             }
         }
         return out.toByteArray();

@@ -94,37 +94,22 @@ public final class MessageCodec {
 
     /** Returns the number of the message's type, from 1 to 31. */
     public static int kind(Message message) {
-        // The frequent kinds come first. These comparisons take less time than a look-up in a map.
-        if (message instanceof AppendEntries) {
-            return APPEND_ENTRIES;
-        } else if (message instanceof AppendReply) {
-            return APPEND_REPLY;
-        } else if (message instanceof Heartbeat) {
-            return HEARTBEAT;
-        } else if (message instanceof HeartbeatReply) {
-            return HEARTBEAT_REPLY;
-        } else if (message instanceof ReadIndex) {
-            return READ_INDEX;
-        } else if (message instanceof ReadIndexReply) {
-            return READ_INDEX_REPLY;
-        } else if (message instanceof InstallSnapshot) {
-            return INSTALL_SNAPSHOT;
-        } else if (message instanceof SnapshotReply) {
-            return SNAPSHOT_REPLY;
-        } else if (message instanceof PreVote) {
-            return PRE_VOTE;
-        } else if (message instanceof PreVoteReply) {
-            return PRE_VOTE_REPLY;
-        } else if (message instanceof RequestVote) {
-            return REQUEST_VOTE;
-        } else if (message instanceof VoteReply) {
-            return VOTE_REPLY;
-        } else if (message instanceof TimeoutNow) {
-            return TIMEOUT_NOW;
-        } else if (message instanceof Removed) {
-            return REMOVED;
-        }
-        throw new IllegalArgumentException("No layout for " + message + ".");
+        return switch (message) {
+            case AppendEntries _ -> APPEND_ENTRIES;
+            case AppendReply _ -> APPEND_REPLY;
+            case Heartbeat _ -> HEARTBEAT;
+            case HeartbeatReply _ -> HEARTBEAT_REPLY;
+            case ReadIndex _ -> READ_INDEX;
+            case ReadIndexReply _ -> READ_INDEX_REPLY;
+            case InstallSnapshot _ -> INSTALL_SNAPSHOT;
+            case SnapshotReply _ -> SNAPSHOT_REPLY;
+            case PreVote _ -> PRE_VOTE;
+            case PreVoteReply _ -> PRE_VOTE_REPLY;
+            case RequestVote _ -> REQUEST_VOTE;
+            case VoteReply _ -> VOTE_REPLY;
+            case TimeoutNow _ -> TIMEOUT_NOW;
+            case Removed _ -> REMOVED;
+        };
     }
 
     /**
@@ -136,56 +121,57 @@ public final class MessageCodec {
         out.putLong(message.from());
         out.putLong(message.to());
         out.putLong(message.term());
-        if (message instanceof Heartbeat m) {
-            out.putLong(m.commitIndex());
-            out.putLong(m.readRound());
-            out.putByte(0); // unused
-        } else if (message instanceof HeartbeatReply m) {
-            out.putLong(m.readRound());
-            out.putByte(0); // unused
-        } else if (message instanceof AppendEntries m) {
-            writeAppendEntries(out, m);
-        } else if (message instanceof AppendReply m) {
-            out.putByte(m.success() ? 1 : 0);
-            out.putLong(m.matchIndex());
-            out.putLong(m.rejectedIndex());
-            out.putLong(m.conflictTerm());
-            out.putLong(m.conflictIndex());
-        } else if (message instanceof ReadIndex m) {
-            out.putLong(m.ask());
-        } else if (message instanceof ReadIndexReply m) {
-            out.putLong(m.ask());
-            out.putLong(m.readIndex());
-        } else if (message instanceof InstallSnapshot m) {
-            writePoint(out, m.snapshot());
-            out.putLong(m.offset());
-            out.putByte(m.done() ? 1 : 0);
-            writeBytes(out, m.data());
-        } else if (message instanceof SnapshotReply m) {
-            writePoint(out, m.snapshot());
-            out.putLong(m.nextOffset());
-            out.putByte(m.installed() ? 1 : 0);
-        } else {
-            writeElection(out, message);
-        }
-    }
-
-    private static void writeElection(Output out, Message message) {
-        if (message instanceof PreVote m) {
-            out.putLong(m.lastLogIndex());
-            out.putLong(m.lastLogTerm());
-        } else if (message instanceof PreVoteReply m) {
-            out.putByte(m.granted() ? 1 : 0);
-        } else if (message instanceof RequestVote m) {
-            out.putLong(m.lastLogIndex());
-            out.putLong(m.lastLogTerm());
-            out.putByte(m.transfer() ? 1 : 0);
-        } else if (message instanceof VoteReply m) {
-            out.putByte(m.granted() ? 1 : 0);
-        } else if (message instanceof Removed m) {
-            out.putByte(m.fromLeader() ? 1 : 0);
-            out.putLong(m.committedTerm());
-            out.putLong(m.committedIndex());
+        switch (message) {
+            case Heartbeat m -> {
+                out.putLong(m.commitIndex());
+                out.putLong(m.readRound());
+                out.putByte(0); // unused
+            }
+            case HeartbeatReply m -> {
+                out.putLong(m.readRound());
+                out.putByte(0); // unused
+            }
+            case AppendEntries m -> writeAppendEntries(out, m);
+            case AppendReply m -> {
+                out.putByte(m.success() ? 1 : 0);
+                out.putLong(m.matchIndex());
+                out.putLong(m.rejectedIndex());
+                out.putLong(m.conflictTerm());
+                out.putLong(m.conflictIndex());
+            }
+            case ReadIndex m -> out.putLong(m.ask());
+            case ReadIndexReply m -> {
+                out.putLong(m.ask());
+                out.putLong(m.readIndex());
+            }
+            case InstallSnapshot m -> {
+                writePoint(out, m.snapshot());
+                out.putLong(m.offset());
+                out.putByte(m.done() ? 1 : 0);
+                writeBytes(out, m.data());
+            }
+            case SnapshotReply m -> {
+                writePoint(out, m.snapshot());
+                out.putLong(m.nextOffset());
+                out.putByte(m.installed() ? 1 : 0);
+            }
+            case PreVote m -> {
+                out.putLong(m.lastLogIndex());
+                out.putLong(m.lastLogTerm());
+            }
+            case PreVoteReply m -> out.putByte(m.granted() ? 1 : 0);
+            case RequestVote m -> {
+                out.putLong(m.lastLogIndex());
+                out.putLong(m.lastLogTerm());
+                out.putByte(m.transfer() ? 1 : 0);
+            }
+            case VoteReply m -> out.putByte(m.granted() ? 1 : 0);
+            case Removed m -> {
+                out.putByte(m.fromLeader() ? 1 : 0);
+                out.putLong(m.committedTerm());
+                out.putLong(m.committedIndex());
+            }
+            case TimeoutNow _ -> {} // has no more fields
         }
     }
 

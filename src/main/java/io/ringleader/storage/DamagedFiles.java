@@ -70,7 +70,7 @@ public final class DamagedFiles {
     /** Returns the time at which files were last set aside, or empty if there are no such files any more. */
     public Optional<Instant> last() throws IOException {
         List<String> all = directories();
-        return all.isEmpty() ? Optional.empty() : timeOf(all.get(all.size() - 1));
+        return all.isEmpty() ? Optional.empty() : timeOf(all.getLast());
     }
 
     /**
@@ -79,7 +79,7 @@ public final class DamagedFiles {
      */
     public String lastDirectory() throws IOException {
         List<String> all = directories();
-        return disk.describe(all.get(all.size() - 1));
+        return disk.describe(all.getLast());
     }
 
     /** Whether the file {@code cluster} was set aside. Without this file, the node looks like a new node. */

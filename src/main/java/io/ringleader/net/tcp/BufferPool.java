@@ -51,7 +51,7 @@ final class BufferPool {
         if (candidates.isEmpty()) {
             buffer = direct ? ByteBuffer.allocateDirect(capacity) : ByteBuffer.allocate(capacity);
         } else {
-            buffer = candidates.remove(candidates.size() - 1);
+            buffer = candidates.removeLast();
             pooledBytes -= buffer.capacity();
         }
         inUseBytes = inUseBytes + buffer.capacity();
@@ -91,7 +91,7 @@ final class BufferPool {
         for (int other = SIZE_CLASSES - 1; other >= 0; other--) {
             List<ByteBuffer> buffers = free.get(other);
             if (other != sizeClass && !buffers.isEmpty()) {
-                pooledBytes -= buffers.remove(buffers.size() - 1).capacity();
+                pooledBytes -= buffers.removeLast().capacity();
                 return;
             }
         }

@@ -15,18 +15,22 @@ final class IdCodec {
     private IdCodec() {}
 
     static void write(ByteWriter out, IdMessage message) {
-        if (message instanceof IdMessage.InUse inUse) {
-            out.putByte(IN_USE);
-            FieldCodec.writeBytes(out, inUse.ids().toByteArray());
-        } else if (message instanceof IdMessage.Borrow borrow) {
-            out.putByte(BORROW);
-            out.putInt(borrow.link());
-            FieldCodec.writeBytes(out, borrow.usedElsewhere().toByteArray());
-        } else if (message instanceof IdMessage.Lent lent) {
-            out.putByte(LENT);
-            out.putInt(lent.link());
-            out.putInt(lent.id());
-            out.putLong(lent.incarnation());
+        switch (message) {
+            case IdMessage.InUse inUse -> {
+                out.putByte(IN_USE);
+                FieldCodec.writeBytes(out, inUse.ids().toByteArray());
+            }
+            case IdMessage.Borrow borrow -> {
+                out.putByte(BORROW);
+                out.putInt(borrow.link());
+                FieldCodec.writeBytes(out, borrow.usedElsewhere().toByteArray());
+            }
+            case IdMessage.Lent lent -> {
+                out.putByte(LENT);
+                out.putInt(lent.link());
+                out.putInt(lent.id());
+                out.putLong(lent.incarnation());
+            }
         }
     }
 

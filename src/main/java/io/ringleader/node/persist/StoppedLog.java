@@ -43,7 +43,7 @@ public final class StoppedLog {
 
     /** Reads the payloads of these entries. */
     public List<Entry> read(int partition, List<Entry> entries) throws IOException {
-        Entry last = entries.get(entries.size() - 1);
+        Entry last = entries.getLast();
         Optional<EntryReader> reader =
                 seen.log().locate(partition, entries.get(0).index(), last);
         Optional<List<Entry>> read = reader.isPresent() ? reader.get().read(entries, buffer) : Optional.empty();

@@ -171,7 +171,7 @@ final class ApplyQueue {
     }
 
     private static long lastIndex(List<Entry> entries) {
-        return entries.get(entries.size() - 1).index();
+        return entries.getLast().index();
     }
 
     /** @param claim null if the piece has none */

@@ -63,7 +63,7 @@ final class PayloadReads {
     /** @param mayRetry whether to look for the entries once more if their file was deleted in the meantime */
     private void read(Request request, boolean mayRetry) {
         long first = request.entries.get(0).index();
-        Entry last = request.entries.get(request.entries.size() - 1);
+        Entry last = request.entries.getLast();
         // the log can find an entry only after the entry was synced
         groupCommit.whenDurable(
                 groupCommit.token(),

@@ -86,7 +86,7 @@ public final class RaftEventReporter {
             sum.entries++;
             sum.bytes += entry.length();
         }
-        Entry last = entries.get(entries.size() - 1);
+        Entry last = entries.getLast();
         sum.term = last.term();
         sum.index = last.index();
     }

@@ -117,7 +117,7 @@ public class SnapshotFiles {
         if (all.isEmpty()) {
             return Optional.empty();
         }
-        SnapshotId newest = all.get(all.size() - 1);
+        SnapshotId newest = all.getLast();
         try (SnapshotReader reader = open(newest)) {
             if (all.size() > 1) {
                 reader.verifyRest();
@@ -140,7 +140,7 @@ public class SnapshotFiles {
             int group = groupOf(name);
             List<SnapshotId> all = group < 0 ? List.of() : snapshots(group);
             if (!all.isEmpty()) {
-                newest.put(group, all.get(all.size() - 1));
+                newest.put(group, all.getLast());
             }
         }
         return newest;
@@ -229,7 +229,7 @@ public class SnapshotFiles {
         }
         for (SnapshotId id : all) {
             if (id.point().index() < index && !spared.contains(id.point().index())) {
-                require(!id.equals(all.get(all.size() - 1)), "the newest snapshot of a replica stays");
+                require(!id.equals(all.getLast()), "the newest snapshot of a replica stays");
                 disk.discard(pathOf(id));
             }
         }

@@ -167,7 +167,7 @@ final class GroupLog {
         for (int i = runs.size() - 1; i >= 0 && runs.get(i).first() >= index; i--) {
             runs.remove(i);
         }
-        Run last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+        Run last = runs.isEmpty() ? null : runs.getLast();
         if (last == null || last.term() != entryTerm) {
             runs.add(new Run(index, entryTerm));
         }

@@ -164,8 +164,7 @@ public final class LogLoader {
                                 + (segments.isEmpty()
                                         ? "there is no segment at all."
                                         : "the newest there is "
-                                                + segments.get(segments.size() - 1)
-                                                        .path() + ".")));
+                                                + segments.getLast().path() + ".")));
         if (found.salt() != recorded.get().salt()) {
             throw DamagedFileException.ofLog(
                     path, 0, "This segment is from another log than the one that " + newest.describe() + " speaks of.");

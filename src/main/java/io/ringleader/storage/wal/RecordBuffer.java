@@ -41,32 +41,31 @@ public final class RecordBuffer {
 
     /** @param lastIndex the index of the group's last entry once this record is added */
     public void add(int group, Durable record, long lastIndex) {
-        if (record instanceof Entry entry) {
-            add(
-                    RecordFormat.ENTRY,
-                    entry.type().code(),
-                    group,
-                    entry.term(),
-                    entry.index(),
-                    entry.bytes(),
-                    entry.offset(),
-                    entry.length());
-        } else if (record instanceof HardState state) {
-            add(RecordFormat.HARD_STATE, group, state.term(), state.votedFor(), NO_PAYLOAD);
-        } else if (record instanceof SnapshotPoint point) {
-            byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(lastIndex).array();
-            add(RecordFormat.SNAPSHOT_POINT, group, point.term(), point.index(), payload);
-        } else if (record instanceof Created created) {
-            add(
-                    RecordFormat.CREATED,
-                    group,
-                    0,
-                    created.server(),
-                    created.configuration().encode());
-        } else if (record instanceof Deleted) {
-            add(RecordFormat.DELETED, group, 0, 0, NO_PAYLOAD);
-        } else {
-            throw new IllegalArgumentException("The log has no record for " + record + ".");
+        switch (record) {
+            case Entry entry ->
+                add(
+                        RecordFormat.ENTRY,
+                        entry.type().code(),
+                        group,
+                        entry.term(),
+                        entry.index(),
+                        entry.bytes(),
+                        entry.offset(),
+                        entry.length());
+            case HardState state -> add(RecordFormat.HARD_STATE, group, state.term(), state.votedFor(), NO_PAYLOAD);
+            case SnapshotPoint point -> {
+                byte[] payload =
+                        ByteBuffer.allocate(Long.BYTES).putLong(lastIndex).array();
+                add(RecordFormat.SNAPSHOT_POINT, group, point.term(), point.index(), payload);
+            }
+            case Created created ->
+                add(
+                        RecordFormat.CREATED,
+                        group,
+                        0,
+                        created.server(),
+                        created.configuration().encode());
+            case Deleted _ -> add(RecordFormat.DELETED, group, 0, 0, NO_PAYLOAD);
         }
     }
 

@@ -532,7 +532,7 @@ public final class WriteAheadLog implements Closeable {
     }
 
     private Segment active() {
-        return segments.get(segments.size() - 1);
+        return segments.getLast();
     }
 
     private void replaceActive(Segment segment) {
