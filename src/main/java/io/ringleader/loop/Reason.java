@@ -12,7 +12,7 @@ import java.nio.file.NotDirectoryException;
  */
 public final class Reason {
     /** What a {@link java.net.Socket} says instead of throwing an {@link UnsupportedAddressTypeException}. */
-    private static final String NO_IPV6 = "Protocol family unavailable";
+    private static final String NO_IPV6 = "IPv6 protocol family unavailable";
 
     private Reason() {}
 
