@@ -21,10 +21,11 @@ build_play() {
     fi
 }
 
-# This build compiles nothing. It downloads the plugins that the releases need. It also downloads the libraries of the profile
-# "play", because Maven compiles everything again after it has downloaded a library.
-src/lab/bin/mvn.sh -q -B -Pplay -Dmaven.main.skip=true -Dmaven.test.skip=true package
-rm target/*.jar
+# This build compiles nothing. It downloads the libraries of the profile "play", because Maven compiles everything again after it
+# has downloaded a library.
+src/lab/bin/mvn.sh -q -B -Pplay -Dmaven.main.skip=true compile
+# The build of the first release downloads the plugins and libraries that all releases need.
+((!$#)) || src/lab/bin/release-jar.sh "$1" >/dev/null || true
 build_releases "$@" &
 releases=$!
 make --no-print-directory lint-scripts lint-chart &
