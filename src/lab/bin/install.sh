@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Installs programs that tests need, unless they are there: all of them, or those that you name. Installing needs root and apt-get.
+# Node.js is only checked, because the package of Debian is too old.
 #   src/lab/bin/install.sh memcached chromium
 set -euo pipefail
 (($#)) || set -- memcached promtool chromium node ip pymemcache python-memcached php dalli lintian cc haproxy openssl telnet
@@ -11,7 +12,7 @@ for name; do
         memcached) [[ -n ${MEMCACHED:-} ]] || has memcached || packages+=(memcached) ;;
         promtool) has promtool || packages+=(prometheus) ;;
         chromium) [[ -n ${CHROMIUM:-} ]] || has chromium chromium-browser google-chrome || packages+=(chromium fonts-dejavu-core) ;;
-        node) # Debian's package is too old
+        node)
             [[ $(node --version 2>/dev/null) =~ ^v(2[6-9]|[3-9][0-9]) ]] || { echo "Put Node.js 26 or newer on the PATH." >&2 && exit 1; }
             ;;
         ip) has ip || packages+=(iproute2) ;;

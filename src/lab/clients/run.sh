@@ -61,7 +61,6 @@ if [[ ${ONLY:-} == caches || ${ONLY:-} == hit-rate ]]; then
     PORT=$((port + 20)) exec $python $scripts/caches/$program
 fi
 need 'command -v memccapable' libmemcached-tools
-need 'command -v npm' npm
 need 'php -r "exit(class_exists(\"Memcache\") ? 0 : 1);"' php-memcache
 need "$python -c 'import memcache'" python3-memcache
 need "$python -c 'import pylibmc'" python3-pylibmc

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Makes stand-ins for the two base images of deploy/Containerfile, so that buildah needs no registry: a minimal Debian 12, and the same
-# with this machine's JDK. They get the names of the real images, so they are kept in a storage of their own. Needs root.
+# with this machine's JDK, which must run on Debian 12, as Temurin does. They get the names of the real images, so they are kept in a
+# storage of their own. Needs root.
 #   src/lab/container/stand-ins.sh STORAGE
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
@@ -21,6 +22,7 @@ buildah config --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbi
 buildah commit --quiet "$container" "$base"
 javac=$(readlink -f "$(command -v "${JAVA_HOME:+$JAVA_HOME/bin/}javac")")
 mkdir "$root/opt/java"
-cp -RL "${javac%/bin/javac}"/{bin,conf,include,legal,lib,release} "$root/opt/java"
+# Some JDKs have links to files elsewhere, and some of these files are missing.
+(cd "${javac%/bin/javac}" && find -L . -type f -exec cp --parents -t "$root/opt/java" {} +)
 ln -s /opt/java/bin/jlink "$root/usr/local/bin/jlink"
 buildah commit --quiet "$container" "$jdk"

@@ -95,7 +95,7 @@ final class Handout {
         StringBuilder text = new StringBuilder("""
                 # Write Raft and a database
 
-                Each folder is a Maven project in which one class lacks some rules. You need a JDK (17 or newer),
+                Each folder is a Maven project in which one class lacks some rules. You need a JDK (25 or newer),
                 Maven, and the paper: https://raft.github.io/raft.pdf. For example, begin like this:
 
                 1. Open `Election/src/main/java/io/ringleader/raft/Election.java`. Each `TODO` describes a rule.

@@ -31,7 +31,7 @@ public final class StudentCode {
      */
     public static ClassLoader compile(List<Path> folders, Path classes) throws IOException {
         if (ToolProvider.getSystemJavaCompiler() == null) {
-            throw new Mistake("This Java has no compiler. Install a JDK, 17 or newer.");
+            throw new Mistake("This Java has no compiler. Install a JDK, 25 or newer.");
         }
         for (Path old : files(Files.createDirectories(classes), ".class")) {
             Files.delete(old);

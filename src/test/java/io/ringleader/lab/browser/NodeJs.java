@@ -18,7 +18,7 @@ public final class NodeJs {
         assumeTrue(
                 Stream.of(System.getenv("PATH").split(":"))
                         .anyMatch(directory -> Files.isExecutable(Path.of(directory, "node"))),
-                "There is no Node.js. \"src/lab/bin/install.sh node\" installs it.");
+                "There is no Node.js. Put Node.js 26 or newer on the PATH.");
 
         Process node =
                 new ProcessBuilder("node", file).redirectErrorStream(true).start();
