@@ -1,5 +1,6 @@
 package io.ringleader.lab.browser;
 
+import com.google.gson.Gson;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -248,7 +249,8 @@ public final class Chromium implements AutoCloseable {
             if (text == null) {
                 throw new AssertionError("Chromium does not answer " + method + " within " + ANSWER_SECONDS + " s.");
             }
-            Map<String, Object> message = map(JsonReader.parse(text));
+            // A string of JavaScript may have half a surrogate pair, which the strict JsonReader would refuse.
+            Map<String, Object> message = map(new Gson().fromJson(text, Object.class));
             if (message.containsKey("method")) {
                 heard((String) message.get("method"), map(message.get("params")));
             } else if (((Double) message.get("id")).intValue() == call) {
