@@ -29,7 +29,7 @@
 
 (defn checker
   "Checks each key by itself, which is enough: if each key is linearizable, the whole history is. With several keys,
-  Elle 0.2.6 reports cycles of versions that do not exist."
+  Elle 0.2.6 reports cycles of versions that do not exist. Elle 0.2.7 does not."
   [opts]
   (rc/per-key (comp list key-of)
               (fn [k op] (when (= k (key-of op)) op))
