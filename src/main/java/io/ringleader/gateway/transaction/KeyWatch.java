@@ -59,6 +59,10 @@ final class KeyWatch implements Encodable, ResultHandler {
             this.condition = condition;
         }
 
+        boolean hasReadBegun() {
+            return firstRead <= lastRead;
+        }
+
         void leave() {
             line.remove(this);
             removeIfUnused();
@@ -206,7 +210,7 @@ final class KeyWatch implements Encodable, ResultHandler {
 
     /** Returns a copy, because a reply may let a session begin its next wait. */
     private List<Place> placesOfRead() {
-        return line.stream().filter(place -> place.firstRead <= lastRead).toList();
+        return line.stream().filter(Place::hasReadBegun).toList();
     }
 
     private void endRead() {

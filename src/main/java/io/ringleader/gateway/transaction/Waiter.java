@@ -70,6 +70,11 @@ public final class Waiter {
         return isAnswered;
     }
 
+    /** Returns whether the answer needs a read that has not begun yet. */
+    boolean isBehindRead() {
+        return !makesAttempts() && places.stream().anyMatch(place -> !place.hasReadBegun());
+    }
+
     /** Begins a transaction. */
     void begin() {
         List<Condition> conditions = Condition.allOf(plan);

@@ -7,6 +7,7 @@ import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
+import io.ringleader.memcached.Failure;
 import io.ringleader.store.command.Part;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,6 +33,9 @@ public final class Waiters {
     /** Each round reads a share of the keys. Few rounds make large batches, which need less processor time. */
     private static final int ROUNDS_PER_SECOND = 8;
 
+    private static final Comparator<Waiter> BY_DEADLINE =
+            Comparator.<Waiter>comparingLong(each -> each.deadlineNanos).thenComparingLong(each -> each.number);
+
     /** Keys are ordered by their hashes first, because a notice has only the hash. */
     private record Key(long hash, byte[] bytes) {
         static final Comparator<Key> ORDER =
@@ -45,8 +49,13 @@ public final class Waiters {
     private final Ticker deadlines;
     private final Ticker rounds;
     private final TreeMap<Key, KeyWatch> watches = new TreeMap<>(Key.ORDER);
-    private final SortedSet<Waiter> byDeadline = new TreeSet<>(
-            Comparator.<Waiter>comparingLong(each -> each.deadlineNanos).thenComparingLong(each -> each.number));
+    private final SortedSet<Waiter> byDeadline = new TreeSet<>(BY_DEADLINE);
+
+    /**
+     * The waiters whose only read had not begun at their deadline, because an earlier read of the key was in flight. Each of
+     * the two reads may take a command timeout, but the client expects its reply within one timeout.
+     */
+    private final SortedSet<Waiter> behindRead = new TreeSet<>(BY_DEADLINE);
 
     /** Ends the waiters that were due during a pause, and still need their only attempt or read. */
     private final List<Runnable> dueInPause = new ArrayList<>();
@@ -97,6 +106,7 @@ public final class Waiters {
 
     void remove(Waiter waiter) {
         byDeadline.remove(waiter);
+        behindRead.remove(waiter);
     }
 
     // ---- time
@@ -113,11 +123,17 @@ public final class Waiters {
 
     private boolean endOverdue() {
         while (!byDeadline.isEmpty() && hasPassed(byDeadline.first().deadlineNanos)) {
-            Waiter first = byDeadline.first();
-            byDeadline.remove(first);
+            Waiter first = byDeadline.removeFirst();
             first.end(!isStopped);
+            if (first.isBehindRead()) {
+                behindRead.add(first);
+            }
         }
-        return !byDeadline.isEmpty();
+        long timeoutAgoNanos = coordinator.clock.monotonicNanos() - coordinator.timeoutNanos();
+        while (!behindRead.isEmpty() && timeoutAgoNanos - behindRead.first().deadlineNanos >= 0) {
+            behindRead.removeFirst().onReadFailed(Failure.notApplied("busy, the time for this command is over"));
+        }
+        return !byDeadline.isEmpty() || !behindRead.isEmpty();
     }
 
     private boolean readShare() {

@@ -709,6 +709,34 @@ class WaitingTest {
                 .startsWith("SERVER_ERROR not applied");
     }
 
+    /** The read for the second waiter can begin only when the read for the first waiter has timed out. */
+    @ParameterizedTest
+    @ValueSource(strings = {TAKE, "changed lock 1"})
+    void aWaitBehindAnEarlierReadEndsWithinOneCommandTimeout(String commands) {
+        long timeoutMillis = cluster.options().commandTimeoutMillis;
+        cluster.nodes().forEach(cluster::isolate);
+        idle("changed lock 1");
+
+        Wait second = new Wait(100, commands);
+
+        assertThat(second.answerWithin(timeoutMillis)).isNull();
+        assertThat(second.answerWithin(300)).startsWith("SERVER_ERROR");
+    }
+
+    @Test
+    void aWaitBehindAnEarlierReadThatFailsStillGetsItsOwnRead() {
+        long timeoutMillis = cluster.options().commandTimeoutMillis;
+        cluster.nodes().forEach(cluster::isolate);
+        Wait first = idle("changed lock 0");
+        assertThat(first.answerWithin(timeoutMillis - 300)).isNull();
+        Wait second = new Wait(0, "changed lock 0");
+        assertThat(first.answerWithin(500)).startsWith("SERVER_ERROR");
+
+        cluster.heal();
+
+        assertThat(second.answerWithin(timeoutMillis)).isEqualTo("STORED");
+    }
+
     @Test
     void aRepeatedRequestWithoutAMajorityIsNotReportedAsNotApplied() {
         String named = "once a 600\r\nadd free 0 0 2\r\nme";
