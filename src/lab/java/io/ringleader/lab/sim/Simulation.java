@@ -357,7 +357,10 @@ public final class Simulation {
         }
         scene.watchNodes(plan.downMeanMillis);
         plan.faults.begin(scene, coverage);
-        Runnable endOverload = plan.load.keepsUp() ? () -> {} : () -> clients.forEach(Clients::stop);
+        // A replica that catches up gets one message per round trip (docs/limits.md). The smallest message has about
+        // three entries.
+        boolean catchesUp = plan.load.keepsUp() && cluster.options().maxAppendBytes > Plan.APPEND_MIN_BYTES;
+        Runnable endOverload = catchesUp ? () -> {} : () -> clients.forEach(Clients::stop);
         for (int factor : plan.repartitions) {
             cluster.runMillis(random.nextLong(plan.faultMillis / 2));
             new Repartitions(scene, plan.faults, random, coverage, plan.syncMillis, endOverload).run(factor);
