@@ -102,7 +102,7 @@ public class StoppedNode implements Closeable {
         oldDirectories = new NextFiles(disk).oldDirectories();
         clockFile = ClockFile.read(disk);
         logEnds = NodesFile.read(disk).logEnds();
-        snapshots = new SnapshotKeeper(seen.snapshots(), PIECE_BYTES, this.partitionsWithCas);
+        snapshots = new SnapshotKeeper(seen.snapshots(), this.partitionsWithCas);
         trash = TrashedReplica.ofNode(path, disk);
         log = new StoppedLog(seen, path.toString());
         parents = new Parents(disk, List.of());

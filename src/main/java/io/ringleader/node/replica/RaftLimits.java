@@ -10,6 +10,8 @@ import io.ringleader.config.Limits;
  * @param memoryBytes room for the items of all partitions together
  * @param itemHeapBytes how much heap the items may take, including the holes that removed items leave; 0 if unknown
  * @param readMaxBytes how many bytes of log entries are read from the disk at once. A larger entry is read alone
+ * @param chunkBytes the size of a small chunk of a snapshot, see {@link ChunkSizes}
+ * @param messageBytes how many bytes of entries or of a snapshot fit into one message
  * @param uncommitted this budget and the next three are explained in {@link BudgetSizes}
  */
 public record RaftLimits(
@@ -18,6 +20,8 @@ public record RaftLimits(
         int itemMaxBytes,
         long snapshotLogBytes,
         long readMaxBytes,
+        long chunkBytes,
+        long messageBytes,
         Budget.Size uncommitted,
         Budget.Size unsynced,
         Budget.Size unapplied,
@@ -32,6 +36,8 @@ public record RaftLimits(
                 (int) limits.itemMaxBytes(),
                 limits.snapshotLogBytes(),
                 Math.min(limits.snapshotLogBytes(), READ_MAX_BYTES),
+                limits.snapshotChunkBytes(),
+                limits.maxAppendBytes(),
                 budgets.uncommitted(),
                 budgets.unsynced(),
                 budgets.unapplied(),

@@ -14,9 +14,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Node 1 leads all partitions, and clients keep writing. Node 3 returns, and needs entries from the disk of node 1. */
+/** Node 1 leads all partitions, and clients keep writing. Node 3 returns, and needs entries or a snapshot from the disk of node 1. */
 class ReturningNodeTest {
     private static final String VALUE = "v".repeat(1_000);
+    private static final long LONG_LOG_BYTES = 16 << 20;
 
     private OneThreadCluster cluster;
     /** How long the raft loop of node 1 is busy with each old entry that it sends. */
@@ -41,12 +42,12 @@ class ReturningNodeTest {
         }
     }
 
-    private void start(int partitions) {
+    private void start(int partitions, long snapshotLogBytes) {
         Consumer<ClusterOptions> choices = options -> {
             options.partitions = partitions;
             options.reluctant = List.of(2, 3);
             options.logMemoryBytes = 1_000;
-            options.snapshotLogBytes = 16 << 20;
+            options.snapshotLogBytes = snapshotLogBytes;
         };
         cluster = new OneThreadCluster(1, choices, (node, any) -> node == 1 ? new BusyLeader() : StepObserver.NONE);
         cluster.start();
@@ -79,7 +80,7 @@ class ReturningNodeTest {
     /** A small message has room for three entries, and the client writes about eight entries per round trip. */
     @Test
     void aDistantNodeCatchesUpWhileAClientKeepsWriting() {
-        start(1);
+        start(1, LONG_LOG_BYTES);
         cluster.world().delayLink("node1", "node3", 30);
         cluster.world().delayLink("node3", "node1", 30);
         cluster.kill(3);
@@ -92,10 +93,25 @@ class ReturningNodeTest {
         awaitLagOfAtMost(20);
     }
 
+    /** A small chunk has 4 KB, and the client writes about 8 KB per round trip. */
+    @Test
+    void aDistantNodeWithANewDiskCatchesUpWhileAClientKeepsWriting() {
+        start(1, 64 << 10);
+        cluster.world().delayLink("node1", "node3", 30);
+        cluster.world().delayLink("node3", "node1", 30);
+        OneThreadCluster.setKeys(cluster.client(1), 200, item -> VALUE);
+        keepWriting(cluster.client(1), 0, 5);
+        cluster.runMillis(2_000);
+
+        cluster.restartEmpty(3);
+
+        awaitLagOfAtMost(20);
+    }
+
     /** A message of the full size for each partition would keep the leader busy for longer than an election timeout. */
     @Test
     void aReturningNodeDoesNotCostABusyLeaderItsOffice() {
-        start(8);
+        start(8, LONG_LOG_BYTES);
         millisPerOldEntry = 2;
         cluster.kill(3);
         IntStream.range(0, 8).forEach(partition -> keepWriting(cluster.client(1), partition, 40));

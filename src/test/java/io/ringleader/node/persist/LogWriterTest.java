@@ -62,7 +62,7 @@ class LogWriterTest {
             }
         });
         LoopRef<SnapshotKeeper> snapshots = new LoopRef<>(loop);
-        snapshots.set(new SnapshotKeeper(null, 0, 0) {
+        snapshots.set(new SnapshotKeeper(null, 0) {
             @Override
             public void deleteOlder(int partition, SnapshotPoint point) {
                 events.add("snapshot " + partition + "=" + point);

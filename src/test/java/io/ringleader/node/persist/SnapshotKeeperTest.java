@@ -35,12 +35,12 @@ class SnapshotKeeperTest {
     private final SnapshotKeeper target = keeper(disk);
 
     private static SnapshotKeeper keeper(MemoryDisk disk) {
-        return new SnapshotKeeper(new SnapshotFiles(disk, "snapshots", 1_000), CHUNK_BYTES, 4);
+        return new SnapshotKeeper(new SnapshotFiles(disk, "snapshots", 1_000), 4);
     }
 
     private InstallSnapshot chunk(long offset) {
         SnapshotKeeper.Chunk chunk =
-                source.read(3, POINT, offset, () -> damages++).orElseThrow();
+                source.read(3, POINT, offset, CHUNK_BYTES, () -> damages++).orElseThrow();
         return new InstallSnapshot(1, 2, 5, POINT, offset, chunk.data(), chunk.last());
     }
 
@@ -134,7 +134,7 @@ class SnapshotKeeperTest {
             received = target.receive(3, chunk(received.nextOffset())).orElseThrow();
             assertThat(damages).isZero();
         } while (received.nextOffset() > 0);
-        assertThat(source.read(3, POINT, 0, () -> damages++)).isEmpty();
+        assertThat(source.read(3, POINT, 0, CHUNK_BYTES, () -> damages++)).isEmpty();
         assertThat(damages).isEqualTo(1);
         writeSource();
         receiveFrom(0); // a new snapshot has replaced the old one
@@ -145,13 +145,13 @@ class SnapshotKeeperTest {
     void aFileThatCannotBeReadIsReportedAsDamaged() {
         writeSource();
         sourceDisk.faults().failReads(access -> access.path().endsWith(".snap"));
-        assertThat(source.read(3, POINT, 0, () -> damages++)).isEmpty();
+        assertThat(source.read(3, POINT, 0, CHUNK_BYTES, () -> damages++)).isEmpty();
         assertThat(damages).isEqualTo(1);
     }
 
     @Test
     void aMissingFileIsReportedAsDamaged() {
-        assertThat(source.read(3, POINT, 0, () -> damages++)).isEmpty();
+        assertThat(source.read(3, POINT, 0, CHUNK_BYTES, () -> damages++)).isEmpty();
         assertThat(damages).isEqualTo(1);
     }
 
@@ -222,9 +222,9 @@ class SnapshotKeeperTest {
         write(source, newest);
         source.pin(3, Set.of());
         source.deleteOlder(3, newest);
-        assertThat(source.read(3, POINT, 0, () -> damages++)).isEmpty();
-        assertThat(source.read(3, NEWER, 0, () -> damages++)).isEmpty();
-        assertThat(source.read(3, newest, 0, () -> damages++)).isPresent();
+        assertThat(source.read(3, POINT, 0, CHUNK_BYTES, () -> damages++)).isEmpty();
+        assertThat(source.read(3, NEWER, 0, CHUNK_BYTES, () -> damages++)).isEmpty();
+        assertThat(source.read(3, newest, 0, CHUNK_BYTES, () -> damages++)).isPresent();
     }
 
     @Test
@@ -251,7 +251,9 @@ class SnapshotKeeperTest {
         writeSource();
         receiveFrom(0);
         write(source, NEWER);
-        byte[] bytes = source.read(3, NEWER, 0, () -> damages++).orElseThrow().data();
+        byte[] bytes = source.read(3, NEWER, 0, CHUNK_BYTES, () -> damages++)
+                .orElseThrow()
+                .data();
         target.receive(3, new InstallSnapshot(1, 2, 5, NEWER, 0, bytes, false));
         return bytes;
     }

@@ -22,7 +22,7 @@ class SnapshotWritingTest {
     private static final int PIECES = ITEMS * VALUE_BYTES / SnapshotWriting.PIECE_BYTES;
 
     private final MemoryDisk disk = new MemoryDisk(1);
-    private final SnapshotKeeper keeper = new SnapshotKeeper(new SnapshotFiles(disk, "snapshots", 1 << 16), 1_000, 4);
+    private final SnapshotKeeper keeper = new SnapshotKeeper(new SnapshotFiles(disk, "snapshots", 1 << 16), 4);
     private final PartitionStore store = new PartitionStore(3);
     private SnapshotWriting snapshot;
 
