@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.check.Answers;
+import io.ringleader.memcached.Replies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -166,8 +167,11 @@ final class LockWaits extends PausingClients<SimCluster> {
 
         private void repeat() {
             reconnect(client, cluster.anyServer(random)).send(request(), answer -> {
-                // A proxy that does not serve never reads the name, so its error concerns only this request.
-                if (answer.startsWith("SERVER_ERROR not applied") && !Answers.isOfUnreadyProxy(answer)) {
+                // A gateway that does not serve, or has no memory for the request, never reads the name. So its error
+                // concerns
+                // only this request.
+                boolean isUnread = Answers.isOfUnreadyProxy(answer) || answer.endsWith(Replies.NO_ROOM);
+                if (answer.startsWith("SERVER_ERROR not applied") && !isUnread) {
                     throw cluster.failure(
                             "A committed waiter is reported as not applied: take" + name + " gets " + answer);
                 }
