@@ -25,6 +25,7 @@ public final class Replies {
     public static final byte[] TOO_LARGE = line("SERVER_ERROR object too large for cache");
     public static final byte[] OUT_OF_MEMORY_STORING = line("SERVER_ERROR out of memory storing object");
     public static final String NO_ROOM = "busy, other clients take all memory for this request";
+    public static final String TIME_IS_OVER = "busy, the time for this command is over";
     static final byte[] NO_ROOM_FOR_VALUE = line(Failure.notApplied(NO_ROOM).serverError());
     static final byte[] NO_ROOM_FOR_KEYS = line(Failure.notRead(NO_ROOM).serverError());
     public static final byte[] OUT_OF_MEMORY = line("SERVER_ERROR out of memory");

@@ -1,6 +1,7 @@
 package io.ringleader.gateway.session;
 
 import io.ringleader.memcached.Failure;
+import io.ringleader.memcached.Replies;
 
 /**
  * Limits how long the first command of a queue is tried. Each wait for memory or for a partition ends after the command
@@ -23,7 +24,7 @@ final class CommandDeadline {
 
     /** Returns the error for a command whose deadline has passed. */
     static Failure error(boolean write) {
-        return Failure.withoutEffect(write, "busy, the time for this command is over");
+        return Failure.withoutEffect(write, Replies.TIME_IS_OVER);
     }
 
     /** Called when another command has become the first command, or when the client has kept this gateway waiting. */

@@ -8,6 +8,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.loop.Loop;
 import io.ringleader.loop.Ticker;
 import io.ringleader.memcached.Failure;
+import io.ringleader.memcached.Replies;
 import io.ringleader.store.command.Part;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -131,7 +132,7 @@ public final class Waiters {
         }
         long timeoutAgoNanos = coordinator.clock.monotonicNanos() - coordinator.timeoutNanos();
         while (!behindRead.isEmpty() && timeoutAgoNanos - behindRead.first().deadlineNanos >= 0) {
-            behindRead.removeFirst().onReadFailed(Failure.notApplied("busy, the time for this command is over"));
+            behindRead.removeFirst().onReadFailed(Failure.notApplied(Replies.TIME_IS_OVER));
         }
         return !byDeadline.isEmpty() || !behindRead.isEmpty();
     }
