@@ -10,7 +10,13 @@ import java.util.Map;
  * snapshot, and the follower would need one snapshot after the other.
  *
  * <p>So a chunk is enlarged by twice what clients have written to its partition since the previous chunk. The log then grows by
- * less than half of the snapshot, and the leader {@linkplain SnapshotState#onTaken keeps} more than that.
+ * less than half of the snapshot, and the leader {@linkplain SnapshotState#onTaken keeps} more than that. Two limits come first:
+ *
+ * <ul>
+ *   <li>At the speed of the previous chunk, an enlarged chunk must arrive within half an election timeout. Otherwise the
+ *       heartbeats of other partitions would be late.
+ *   <li>The transfers that have sent a chunk within an election timeout share the room of one message equally.
+ * </ul>
  *
  * <p>This class has no clock: callers pass the time.
  */
@@ -22,22 +28,16 @@ final class ChunkSizes {
     private record Chunk(long bytes, long logBytes, long sentNanos) {}
 
     private final long smallBytes;
-    private final long extraMaxBytes;
-    private final long slowNanos;
+    private final long messageBytes;
+    private final long electionTimeoutNanos;
 
-    /** The previous chunk of each transfer that has sent a chunk lately. */
+    /** The previous chunk of each transfer that has sent a chunk within an election timeout. */
     private final Map<Follower, Chunk> previous = new HashMap<>();
 
-    /**
-     * @param messageBytes the limit of a chunk. All transfers share the room between a small chunk and this limit, so that their
-     *     enlargements together take less memory than one message
-     * @param slowNanos if a round trip takes this long, the next chunk is small again. Also, a chunk is at most twice as large as
-     *     the previous chunk. So on a slow link, other messages wait behind an enlarged chunk for at most twice this time
-     */
-    ChunkSizes(long smallBytes, long messageBytes, long slowNanos) {
+    ChunkSizes(long smallBytes, long messageBytes, long electionTimeoutNanos) {
         this.smallBytes = smallBytes;
-        this.extraMaxBytes = Math.max(0, messageBytes - smallBytes);
-        this.slowNanos = slowNanos;
+        this.messageBytes = messageBytes;
+        this.electionTimeoutNanos = electionTimeoutNanos;
     }
 
     /**
@@ -46,15 +46,18 @@ final class ChunkSizes {
      * @param logBytes the present size of the partition's log
      */
     int choose(int partition, long server, long logBytes, long nowNanos) {
-        previous.values().removeIf(chunk -> nowNanos - chunk.sentNanos >= slowNanos);
+        previous.values().removeIf(chunk -> nowNanos - chunk.sentNanos >= electionTimeoutNanos);
         Follower follower = new Follower(partition, server);
         Chunk last = previous.get(follower);
-        long bytes = smallBytes;
-        if (last != null) {
-            long extraBytes = BYTES_PER_LOG_BYTE * (logBytes - last.logBytes); // negative after a compaction
-            bytes = Math.min(2 * last.bytes, smallBytes + Math.clamp(extraBytes, 0, extraMaxBytes / previous.size()));
-        }
+        long bytes = last == null ? smallBytes : Math.max(smallBytes, bytesAfter(last, logBytes, nowNanos));
         previous.put(follower, new Chunk(bytes, logBytes, nowNanos));
         return Math.toIntExact(bytes);
+    }
+
+    private long bytesAfter(Chunk last, long logBytes, long nowNanos) {
+        long wantedBytes = smallBytes + BYTES_PER_LOG_BYTE * (logBytes - last.logBytes);
+        long timelyBytes = (long) (last.bytes * (electionTimeoutNanos / 2.0) / Math.max(1, nowNanos - last.sentNanos));
+        long shareBytes = smallBytes + (messageBytes - smallBytes) / previous.size();
+        return Math.min(wantedBytes, Math.min(timelyBytes, shareBytes));
     }
 }

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 class ChunkSizesTest {
     private static final int SMALL = 100;
     private static final int MESSAGE = 1_000;
-    private static final long SLOW_NANOS = 50;
+    private static final long TIMEOUT_NANOS = 50;
     private static final long MUCH = 100_000;
 
-    private final ChunkSizes sizes = new ChunkSizes(SMALL, MESSAGE, SLOW_NANOS);
+    private final ChunkSizes sizes = new ChunkSizes(SMALL, MESSAGE, TIMEOUT_NANOS);
     private long logBytes = MUCH;
     private long nowNanos;
 
@@ -39,14 +39,26 @@ class ChunkSizesTest {
     }
 
     @Test
-    void chunksAtMostDoubleUntilTheyFillAMessage() {
-        assertThat(underFullLoad(6)).containsExactly(100, 200, 400, 800, MESSAGE, MESSAGE);
+    void aChunkDoesNotExceedAMessage() {
+        assertThat(underFullLoad(3)).containsExactly(SMALL, MESSAGE, MESSAGE);
     }
 
     @Test
-    void afterASlowRoundTripTheChunkIsSmall() {
+    void onASlowLinkAChunkArrivesWithinHalfAnElectionTimeout() {
+        int bytesPerNano = 20;
+        int bytes = afterGrowth(0);
+        for (int i = 0; i < 5; i++) {
+            nowNanos += bytes / bytesPerNano - 1;
+            bytes = afterGrowth(MUCH);
+
+            assertThat(bytes).isEqualTo(bytesPerNano * TIMEOUT_NANOS / 2);
+        }
+    }
+
+    @Test
+    void afterAnElectionTimeoutTheChunkIsSmall() {
         underFullLoad(5);
-        nowNanos += SLOW_NANOS;
+        nowNanos += TIMEOUT_NANOS;
 
         assertThat(afterGrowth(MUCH)).isEqualTo(SMALL);
     }
@@ -71,12 +83,12 @@ class ChunkSizesTest {
     void aTransferThatHasEndedGivesItsRoomBack() {
         sizes.choose(1, 2, 0, nowNanos);
 
-        assertThat(underFullLoad((int) SLOW_NANOS + 1)).endsWith(MESSAGE);
+        assertThat(underFullLoad((int) TIMEOUT_NANOS + 1)).endsWith(MESSAGE);
     }
 
     @Test
     void aMessageBelowASmallChunkDoesNotShrinkTheChunk() {
-        ChunkSizes tight = new ChunkSizes(SMALL, SMALL / 2, SLOW_NANOS);
+        ChunkSizes tight = new ChunkSizes(SMALL, SMALL / 2, TIMEOUT_NANOS);
         tight.choose(0, 2, 0, 0);
 
         assertThat(tight.choose(0, 2, MUCH, 1)).isEqualTo(SMALL);
