@@ -113,6 +113,9 @@ public class SnapshotFiles {
                 disk.delete(groupDirectory + "/" + name);
             }
         }
+        // An earlier process may have renamed or deleted a file, and died before it synced the directory. Suppose a power
+        // loss brought a deleted snapshot back: the log might not know its group, and would count as damaged.
+        disk.syncDirectory(groupDirectory);
         List<SnapshotId> all = snapshots(group);
         if (all.isEmpty()) {
             return Optional.empty();
@@ -123,9 +126,6 @@ public class SnapshotFiles {
                 reader.verifyRest();
             }
         }
-        // Suppose an earlier process renamed the file, and died before it synced the directory: then the new name is
-        // not durable yet.
-        disk.syncDirectory(groupDirectory);
         deleteOlder(group, newest.point().index(), Set.of());
         return Optional.of(newest);
     }

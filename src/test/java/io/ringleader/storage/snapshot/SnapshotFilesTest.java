@@ -49,6 +49,24 @@ public class SnapshotFilesTest {
         assertThat(files.scan()).isEmpty();
     }
 
+    /** A process has died after it deleted the old snapshot, and another program has deleted the new snapshot. */
+    @Test
+    void aPowerLossBringsNoSnapshotBackThatAScanHasNotFound() throws IOException {
+        for (int seed = 0; seed < 20; seed++) {
+            MemoryDisk each = new MemoryDisk(seed);
+            write(files(each), OLD, payload(10));
+            write(files(each), NEW, payload(10));
+            files(each).deleteOlder(NEW.group(), NEW.point().index(), Set.of());
+            each.killProcess();
+            each.deleteBehindNode(NEW_PATH);
+            assertThat(files(each).scan()).isEmpty();
+
+            each.powerLoss();
+
+            assertThat(each.paths()).isEmpty();
+        }
+    }
+
     @Test
     void everyDamageToAFileIsFound() throws IOException {
         write(files, NEW, payload(700));
