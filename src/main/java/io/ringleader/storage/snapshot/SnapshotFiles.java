@@ -113,7 +113,8 @@ public class SnapshotFiles {
                 disk.delete(groupDirectory + "/" + name);
             }
         }
-        // An earlier process may have renamed or deleted a file, and died before it synced the directory. Suppose a power
+        // An earlier process may have renamed or deleted a file, and died before it synced the directory. Suppose a
+        // power
         // loss brought a deleted snapshot back: the log might not know its group, and would count as damaged.
         disk.syncDirectory(groupDirectory);
         List<SnapshotId> all = snapshots(group);

@@ -176,7 +176,10 @@ final class LibraryClient {
             abandon("a write with noreply may have found no memory");
         } else if (isLast) {
             String right = open.poll().answer().apply(state);
-            if (!answer.equals(right)) {
+            if (!answer.equals(right) && values.mayHaveExpired()) {
+                abandon("its items may have expired");
+                return;
+            } else if (!answer.equals(right)) {
                 throw cluster.failure(("A client gets a wrong answer for its own keys: " + call + " is answered "
                                 + answer + ", not " + right)
                         .replace("\r\n", " "));
@@ -260,7 +263,7 @@ final class LibraryClient {
         }
         Matcher found = Pattern.compile("VALUE " + key + " 0 \\d+\r\n(.*)").matcher(answer);
         String value = found.find() ? found.group(1) : null;
-        if (states.stream().noneMatch(each -> Objects.equals(each.get(key), value))) {
+        if (states.stream().noneMatch(each -> Objects.equals(each.get(key), value)) && !values.mayHaveExpired()) {
             throw cluster.failure("A key has an impossible value: " + key + " was " + state.get(key) + ", and is "
                     + value + " after perhaps " + open);
         }
