@@ -92,6 +92,7 @@ public class SnapshotFiles {
      * @throws OtherReleaseException if the newest snapshot of a group has another format
      */
     public List<SnapshotId> scan() throws IOException {
+        syncIfPresent(directory); // another program may have removed the directory of a group
         List<SnapshotId> newest = new ArrayList<>();
         for (String name : disk.list(directory)) {
             int group = groupOf(name);
@@ -113,10 +114,9 @@ public class SnapshotFiles {
                 disk.delete(groupDirectory + "/" + name);
             }
         }
-        // An earlier process may have renamed or deleted a file, and died before it synced the directory. Suppose a
-        // power
-        // loss brought a deleted snapshot back: the log might not know its group, and would count as damaged.
-        disk.syncDirectory(groupDirectory);
+        // An earlier process may have renamed or deleted a file, and died before it synced the directory.
+        // Suppose a power loss brought a deleted snapshot back: a log that does not know the group would seem damaged.
+        syncIfPresent(groupDirectory);
         List<SnapshotId> all = snapshots(group);
         if (all.isEmpty()) {
             return Optional.empty();
@@ -248,8 +248,12 @@ public class SnapshotFiles {
             }
         }
         // sync even if there is no file: an earlier process may have deleted the files without a sync
-        if (disk.exists(groupDirectory)) {
-            disk.syncDirectory(groupDirectory);
+        syncIfPresent(groupDirectory);
+    }
+
+    private void syncIfPresent(String path) throws IOException {
+        if (disk.exists(path)) {
+            disk.syncDirectory(path);
         }
     }
 
