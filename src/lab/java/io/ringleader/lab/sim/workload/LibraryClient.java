@@ -43,6 +43,8 @@ final class LibraryClient {
     private final boolean isHasty;
 
     private List<String> keys;
+    /** What {@link #fastestMillis} was when the client took its keys. */
+    private long keysMillis;
     /** The values of the keys after all commands whose outcome is known. */
     private final Map<String, String> state = new HashMap<>();
     /** The commands whose outcome is not known, in the order in which the client has sent them. */
@@ -69,8 +71,22 @@ final class LibraryClient {
         this.plan = plan;
         values = plan.values;
         random = cluster.world().random();
-        keys = values.newKeys(KEYS);
+        takeNewKeys();
         node = cluster.anyServer(random);
+    }
+
+    private void takeNewKeys() {
+        keys = values.newKeys(KEYS);
+        keysMillis = fastestMillis();
+    }
+
+    /** A restart may count a long jump of a clock in full (docs/guarantees.md). */
+    private long fastestMillis() {
+        return cluster.nowMillis() + cluster.jumpedMillis();
+    }
+
+    private boolean mayHaveExpired() {
+        return fastestMillis() - keysMillis >= Call.SECONDS * 1_000L;
     }
 
     List<String> keys() {
@@ -175,8 +191,8 @@ final class LibraryClient {
             addRefusedCalls();
             abandon("a write with noreply may have found no memory");
         } else if (isLast) {
-            String right = open.poll().answer().apply(state);
-            if (!answer.equals(right) && values.mayHaveExpired()) {
+            String right = open.peek().answer().apply(state);
+            if (!answer.equals(right) && mayHaveExpired()) {
                 abandon("its items may have expired");
                 return;
             } else if (!answer.equals(right)) {
@@ -184,7 +200,7 @@ final class LibraryClient {
                                 + answer + ", not " + right)
                         .replace("\r\n", " "));
             }
-            call.effect().accept(state);
+            open.poll().effect().accept(state);
             isUnread = false;
             activeMillis = cluster.nowMillis();
             awaitAnswer(used);
@@ -229,7 +245,7 @@ final class LibraryClient {
                     plan.overwritten.add(new OwnKeys.Overwritten(
                             abandoned, word, abandonedNode, isUnread, activeMillis, cluster.nowMillis()));
                 }
-                keys = values.newKeys(KEYS);
+                takeNewKeys();
                 state.clear();
                 open.clear();
                 isRecovering = false;
@@ -250,6 +266,7 @@ final class LibraryClient {
     /** Requires that some of the open commands, in their order, explain the value of the key in this answer. */
     private void requirePossible(String key, String answer) {
         Set<Map<String, String>> states = new HashSet<>(List.of(new HashMap<>(state)));
+        addExpired(states, key);
         for (Call call : open) {
             List<Map<String, String>> earlier = List.copyOf(states);
             if (call == acknowledged) {
@@ -260,12 +277,24 @@ final class LibraryClient {
                 call.effect().accept(after);
                 states.add(after);
             }
+            addExpired(states, key);
         }
         Matcher found = Pattern.compile("VALUE " + key + " 0 \\d+\r\n(.*)").matcher(answer);
         String value = found.find() ? found.group(1) : null;
-        if (states.stream().noneMatch(each -> Objects.equals(each.get(key), value)) && !values.mayHaveExpired()) {
+        if (states.stream().noneMatch(each -> Objects.equals(each.get(key), value))) {
             throw cluster.failure("A key has an impossible value: " + key + " was " + state.get(key) + ", and is "
                     + value + " after perhaps " + open);
+        }
+    }
+
+    /** Adds each state without the key, if the key may have expired. */
+    private void addExpired(Set<Map<String, String>> states, String key) {
+        if (mayHaveExpired()) {
+            for (Map<String, String> before : List.copyOf(states)) {
+                Map<String, String> after = new HashMap<>(before);
+                after.remove(key);
+                states.add(after);
+            }
         }
     }
 }

@@ -167,9 +167,8 @@ final class LockWaits extends PausingClients<SimCluster> {
 
         private void repeat() {
             reconnect(client, cluster.anyServer(random)).send(request(), answer -> {
-                // A gateway that does not serve, or has no memory for the request, never reads the name. So its error
-                // concerns
-                // only this request.
+                // A gateway that does not serve, or has no memory for the request, never reads the name.
+                // So its error concerns only this request.
                 boolean isUnread = Answers.isOfUnreadyProxy(answer) || answer.endsWith(Replies.NO_ROOM);
                 if (answer.startsWith("SERVER_ERROR not applied") && !isUnread) {
                     throw cluster.failure(

@@ -48,11 +48,6 @@ final class Values {
         return ++words + "@" + cluster.nowMillis() + ";";
     }
 
-    /** Returns whether items may have expired, because a restart has counted a long jump of a clock (docs/guarantees.md). */
-    boolean mayHaveExpired() {
-        return cluster.jumpedMillis() >= Call.SECONDS * MILLIS_PER_SECOND - cluster.nowMillis();
-    }
-
     /** Reads the keys at the node, and checks the items when they arrive. */
     void look(int node, List<String> keysToRead) {
         TextClient client = cluster.client(node);
