@@ -9,6 +9,7 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Hit;
 import io.ringleader.lab.sim.fault.Scene;
+import io.ringleader.lab.sim.fault.Trouble;
 import io.ringleader.raft.Raft;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -114,6 +115,11 @@ public final class Progress {
                     return;
                 }
             }
+            long allowedMillis = isUsual ? usualMillis : boundMillis;
+            if (!wrong.isEmpty() && askedMillis > changedMillis + allowedMillis && healSlowLeaders()) {
+                changedMillis = cluster.nowMillis();
+                isUsual = false; // voters have to catch up
+            }
             if (isUsual && !wrong.isEmpty() && askedMillis > changedMillis + usualMillis) {
                 throw failure(wrong + ", " + (askedMillis - changedMillis) + " ms after the healing");
             }
@@ -146,6 +152,22 @@ public final class Progress {
         new LogEndSpread(cluster, core).require();
     }
 
+    /** Heals the slow links of leaders outside the core, for which the manual promises nothing. Returns whether there were any. */
+    private boolean healSlowLeaders() {
+        List<Integer> leaders = IntStream.range(0, cluster.config().partitions())
+                .mapToObj(cluster::leaderOf)
+                .filter(leader -> !core.contains(leader))
+                .toList();
+        List<Trouble> slow = scene.harm().stream()
+                .filter(trouble -> trouble.is(Fault.Trait.SLOW_LINK) && !Collections.disjoint(trouble.nodes, leaders))
+                .toList();
+        if (!slow.isEmpty()) {
+            cluster.note("the slow links of leaders are healed: " + slow);
+            scene.heal(slow::contains);
+        }
+        return !slow.isEmpty();
+    }
+
     /** Whether the manual promises ten election timeouts. It allows more if disks are slow, or voters must catch up. */
     private boolean isUsualFailover() {
         return keepsUp
@@ -160,7 +182,7 @@ public final class Progress {
         List<Long> before = terms;
         long endMillis = cluster.nowMillis() + millis;
         while (cluster.nowMillis() < endMillis) {
-            if (!round() || (!keepsUp && !wrong.isEmpty())) {
+            if (!round() || (!wrong.isEmpty() && (!keepsUp || healSlowLeaders()))) {
                 healCore(); // a waiting fault has ended a node, or a slow cluster has missed a timeout
                 return;
             } else if (!wrong.isEmpty()) {

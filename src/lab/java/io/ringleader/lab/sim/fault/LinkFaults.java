@@ -4,6 +4,7 @@ import static io.ringleader.lab.sim.Draws.pick;
 import static io.ringleader.lab.sim.fault.Fault.Trait.GLOBAL;
 import static io.ringleader.lab.sim.fault.Fault.Trait.LATE;
 import static io.ringleader.lab.sim.fault.Fault.Trait.MASKED;
+import static io.ringleader.lab.sim.fault.Fault.Trait.SLOW_LINK;
 
 import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.SimCluster;
@@ -21,7 +22,8 @@ final class LinkFaults {
     static final Fault RESET = between("connection reset", (hit, other) -> reset(hit, SimCluster.host(other)));
 
     /** Not in {@link #ALL}, see {@link Faults#addNarrowLinks}. */
-    static final Fault NARROW = between("link of little bandwidth", LinkFaults::narrow);
+    static final Fault NARROW =
+            between("link of little bandwidth", LinkFaults::narrow).and(SLOW_LINK);
 
     static final List<Fault> ALL = List.of(
             CUT,
