@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 record CachePlan(List<String> prefixes, boolean overfills, int wrongNode, boolean isWrongAtFirst) {
     private static final List<String> OF_CROWDS = List.of("greedy", "steady", "churn");
-    /** More than the durable items of any workload need, apart from the history. */
+    /** More than the durable items of any workload need in a run of the usual length, apart from the history. */
     private static final long TIGHT_BYTES = 256 << 10;
 
     /** Draws the prefixes, and puts them into the options of the plan. May also make its memory small. */
@@ -52,6 +52,11 @@ record CachePlan(List<String> prefixes, boolean overfills, int wrongNode, boolea
         boolean hasWrongFile = keepsRing && options.nodes > 1 && random.nextBoolean();
         return new CachePlan(
                 prefixes, overfills, hasWrongFile ? 1 + random.nextInt(options.nodes) : 0, random.nextBoolean());
+    }
+
+    /** Returns whether the memory is small, although no write may be refused. */
+    static boolean isTight(Plan plan) {
+        return !plan.load.mayFill() && plan.cluster.memoryBytes == TIGHT_BYTES;
     }
 
     /** If the file limits the memory, all large items are cached, so no write may be refused. */

@@ -351,6 +351,13 @@ public final class Simulation {
 
     private void work() {
         startClients();
+        if (CachePlan.isTight(plan)) {
+            // In a very long run, names and abandoned keys add up. These clients cannot bear a refusal.
+            answers.whenNearlyFull(() -> {
+                cluster.note("the clients stop, because their durable items have nearly filled the memory");
+                clients.forEach(Clients::stop);
+            });
+        }
         setSyncs(plan.syncMillis);
         if (plan.cluster.smallHeapBytes > 0) {
             heaps.keepWithin(plan.heapBytes);

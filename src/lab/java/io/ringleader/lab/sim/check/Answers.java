@@ -88,6 +88,9 @@ public final class Answers {
 
     private long waitMaxMillis;
 
+    /** Null if there is no task, or if it has run. */
+    private Runnable whenNearlyFull;
+
     /** @param onCommand learns the node to which a client has just sent a command */
     public Answers(Scene scene, Load load, IntConsumer onCommand) {
         this.scene = scene;
@@ -124,6 +127,11 @@ public final class Answers {
 
     public void endPromise() {
         promised = Map.of();
+    }
+
+    /** Sets a task that runs once, when durable items have nearly filled the memory of a cache. */
+    public void whenNearlyFull(Runnable task) {
+        whenNearlyFull = task;
     }
 
     /** Called when a leader evicts items. */
@@ -258,6 +266,10 @@ public final class Answers {
             Matcher wait = WAIT.matcher(asked.command);
             long waitedMillis = totalMillis - (wait.lookingAt() ? Long.parseLong(wait.group(1)) : 0);
             refusals.look();
+            if (whenNearlyFull != null && refusals.isNearlyFullOfDurableItems()) {
+                cluster.world().after(0, whenNearlyFull);
+                whenNearlyFull = null;
+            }
             int lastLine = answer.startsWith("VA ") ? 0 : answer.lastIndexOf('\n') + 1;
             String error = answer.startsWith(ERROR, lastLine) ? answer.substring(lastLine + ERROR.length()) : "";
             boolean isPromised = isPromised();

@@ -124,6 +124,10 @@ final class Refusals {
         return !hasCaches() || Arrays.stream(mostDurableBytes).sum() + neededBytes > roomBytes();
     }
 
+    boolean isNearlyFullOfDurableItems() {
+        return Arrays.stream(mostDurableBytes).sum() > roomBytes() / 100 * FULL_PERCENT;
+    }
+
     private long roomBytes() {
         Limits limits = cluster.config().limits();
         return (long) (limits.memoryBytes() / (limits.itemHeapBytes() > 0 ? HEAP_PER_BYTE : 1));
