@@ -86,7 +86,19 @@ final class PipelineExecutor implements ResultHandler {
     }
 
     private boolean beginUnlessPaused() {
-        return !services.pause().isOn() && (transaction.executeWaiting() || beginCommands());
+        return services.pause().isOn() ? refuseInPause() : transaction.executeWaiting() || beginCommands();
+    }
+
+    /** A command whose time is over gets no further try, so its client need not wait for the end of the pause. */
+    private boolean refuseInPause() {
+        long nowNanos = services.clock().monotonicNanos();
+        if (!deadline.hasPassed(nowNanos) || !step.isOver() || repeatedGats.areDue() || transaction.isOpen()) {
+            return false;
+        }
+        refusals.dropRestOfFailedGet();
+        step.clear();
+        room.clear();
+        return answers.claimForReplies() && (refusals.refuseIfGivenUp() || refusals.refuseIfOverdue(nowNanos));
     }
 
     /** See {@link ClientWait#endIfUnheard}. */
