@@ -53,6 +53,9 @@ public final class Answers {
 
     private static final long SLACK_MILLIS = 300;
 
+    /** If durable items fill a cache before this time, the product probably leaks or miscounts them. */
+    private static final long LONG_RUN_MILLIS = 120_000;
+
     /**
      * What the plan of a run allows.
      *
@@ -129,7 +132,7 @@ public final class Answers {
         promised = Map.of();
     }
 
-    /** Sets a task that runs once, when durable items have nearly filled the memory of a cache. */
+    /** Sets a task that runs once, when durable items have nearly filled the memory of a cache in a very long run. */
     public void whenNearlyFull(Runnable task) {
         whenNearlyFull = task;
     }
@@ -266,7 +269,9 @@ public final class Answers {
             Matcher wait = WAIT.matcher(asked.command);
             long waitedMillis = totalMillis - (wait.lookingAt() ? Long.parseLong(wait.group(1)) : 0);
             refusals.look();
-            if (whenNearlyFull != null && refusals.isNearlyFullOfDurableItems()) {
+            if (whenNearlyFull != null
+                    && cluster.nowMillis() > LONG_RUN_MILLIS
+                    && refusals.isNearlyFullOfDurableItems()) {
                 cluster.world().after(0, whenNearlyFull);
                 whenNearlyFull = null;
             }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -68,6 +69,9 @@ public final class Progress {
 
     /** What went wrong in the latest round of commands; empty if all went well. */
     private String wrong = "";
+
+    /** The partitions whose probes have failed in the latest round. */
+    private final Set<Integer> failing = new TreeSet<>();
 
     /** Describes an answer of the latest round that was right but late; empty if there was none. */
     private String late = "";
@@ -152,20 +156,23 @@ public final class Progress {
         new LogEndSpread(cluster, core).require();
     }
 
-    /** Heals the slow links of leaders outside the core, for which the manual promises nothing. Returns whether there were any. */
+    /**
+     * If each failing partition has a leader outside the core with slow links, heals these links and returns true. The manual
+     * promises nothing for such a partition.
+     */
     private boolean healSlowLeaders() {
-        List<Integer> leaders = IntStream.range(0, cluster.config().partitions())
-                .mapToObj(cluster::leaderOf)
-                .filter(leader -> !core.contains(leader))
-                .toList();
+        List<Integer> leaders = failing.stream().map(cluster::leaderOf).toList();
         List<Trouble> slow = scene.harm().stream()
                 .filter(trouble -> trouble.is(Fault.Trait.SLOW_LINK) && !Collections.disjoint(trouble.nodes, leaders))
                 .toList();
-        if (!slow.isEmpty()) {
-            cluster.note("the slow links of leaders are healed: " + slow);
-            scene.heal(slow::contains);
+        Predicate<Integer> isSlow =
+                leader -> !core.contains(leader) && slow.stream().anyMatch(trouble -> trouble.nodes.contains(leader));
+        if (leaders.isEmpty() || !leaders.stream().allMatch(isSlow)) {
+            return false;
         }
-        return !slow.isEmpty();
+        cluster.note("the slow links of leaders are healed: " + slow);
+        scene.heal(slow::contains);
+        return true;
     }
 
     /** Whether the manual promises ten election timeouts. It allows more if disks are slow, or voters must catch up. */
@@ -223,6 +230,7 @@ public final class Progress {
         List<Integer> up = up();
         core.forEach(scene::start);
         wrong = "";
+        failing.clear();
         late = "";
         for (int partition = 0; partition < cluster.config().partitions(); partition++) {
             for (int node : cluster.nodes()) {
@@ -329,6 +337,7 @@ public final class Progress {
                 boolean mustBeFast = isFast && core.contains(node);
                 if ((!AGREED.contains(answer) && !answer.endsWith("END"))
                         || (mustBeFast && waitedMillis > cluster.options().commandTimeoutMillis)) {
+                    failing.add(partition);
                     wrong = core.contains(node) ? "A healthy majority does not serve: " + what : wrong;
                     wrong = wrong.isEmpty() ? "A node that reaches a healthy majority does not serve: " + what : wrong;
                 } else if (mustBeFast && waitedMillis > WAIT_MAX_MILLIS) {

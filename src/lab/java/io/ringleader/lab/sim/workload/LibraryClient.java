@@ -171,6 +171,10 @@ final class LibraryClient {
         if (used != connection || isRecovering) {
             return;
         }
+        if (open.peek() != call && mayHaveExpired()) {
+            abandon("a command without an answer may have met an expired item");
+            return;
+        }
         boolean mayHideRefusal = open.peek() != call && plan.hasRefusedWritesSince.test(sentMillis);
         boolean failed =
                 answer.equals(TextClient.LOST) || (answer.contains("SERVER_ERROR") && !answer.contains("too large"));
