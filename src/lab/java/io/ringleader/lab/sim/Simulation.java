@@ -352,7 +352,7 @@ public final class Simulation {
     private void work() {
         startClients();
         if (CachePlan.isTight(plan)) {
-            // In a very long run, names and abandoned keys add up. These clients cannot bear a refusal.
+            // In a very long run, names and abandoned keys add up. The checks of these clients allow no refusal.
             answers.whenNearlyFull(() -> {
                 cluster.note("the clients stop, because their durable items have nearly filled the memory");
                 clients.forEach(Clients::stop);

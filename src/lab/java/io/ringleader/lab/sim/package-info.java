@@ -11,6 +11,7 @@
  *   <li>Invalid steps of Raft after {@code recover}.
  *   <li>The undoing of a {@code flush_all} after a repartition, and whether the new partitions fit into the heap.
  *       Simulated nodes keep their old limits.
+ *   <li>A directory that another program removes, because the simulated disk can delete only files.
  *   <li>The loss of a {@code noreply} write while a partition cannot evict, because it looks like a rightful refusal.
  *   <li>What happens if the cluster accepts a second process with a node's id, and gives that process replicas.
  *   <li>Memory leaks slower than 2 KiB in 15 s, leaks that grow only in rare jumps, and leaks that grow only while the

@@ -81,15 +81,19 @@ final class PipelineExecutor implements ResultHandler {
     void execute() {
         do {
             writeReplies();
-        } while (beginUnlessPaused() || endWaitIfUnheard());
+        } while (advance() || endWaitIfUnheard());
         step.checkInvariants();
     }
 
-    private boolean beginUnlessPaused() {
+    /** Begins or refuses commands. Returns false if nothing can be done now. */
+    private boolean advance() {
         return services.pause().isOn() ? refuseInPause() : transaction.executeWaiting() || beginCommands();
     }
 
-    /** A command whose time is over gets no further try, so its client need not wait for the end of the pause. */
+    /**
+     * Refuses the first command if its time is over, so that its client need not wait for the end of the pause. A {@code gat}
+     * that needs another try, and a command after {@code begin}, still wait.
+     */
     private boolean refuseInPause() {
         long nowNanos = services.clock().monotonicNanos();
         if (!deadline.hasPassed(nowNanos) || !step.isOver() || repeatedGats.areDue() || transaction.isOpen()) {

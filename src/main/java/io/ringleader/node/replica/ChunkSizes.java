@@ -10,18 +10,18 @@ import java.util.Map;
  * snapshot, and the follower would need one snapshot after the other.
  *
  * <p>So a chunk is enlarged by twice what clients have written to its partition since the previous chunk. The log then grows by
- * less than half of the snapshot, and the leader {@linkplain SnapshotState#onTaken keeps} more than that. Two limits come first:
+ * less than half of the snapshot, and the leader {@linkplain SnapshotState#onTaken keeps} more than that. The enlargement has two limits:
  *
  * <ul>
  *   <li>At the speed of the previous chunk, an enlarged chunk must arrive within half an election timeout. Otherwise the
  *       heartbeats of other partitions would be late.
- *   <li>The transfers that have sent a chunk within an election timeout share the room of one message equally.
+ *   <li>The transfers that have sent a chunk within an election timeout share the size of one message equally.
  * </ul>
  *
  * <p>This class has no clock: callers pass the time.
  */
 final class ChunkSizes {
-    private static final int BYTES_PER_LOG_BYTE = 2;
+    private static final int GROWTH_FACTOR = 2;
 
     private record Follower(int partition, long server) {}
 
@@ -55,7 +55,7 @@ final class ChunkSizes {
     }
 
     private long bytesAfter(Chunk last, long logBytes, long nowNanos) {
-        long wantedBytes = smallBytes + BYTES_PER_LOG_BYTE * (logBytes - last.logBytes);
+        long wantedBytes = smallBytes + GROWTH_FACTOR * (logBytes - last.logBytes);
         long timelyBytes = (long) (last.bytes * (electionTimeoutNanos / 2.0) / Math.max(1, nowNanos - last.sentNanos));
         long shareBytes = smallBytes + (messageBytes - smallBytes) / previous.size();
         return Math.min(wantedBytes, Math.min(timelyBytes, shareBytes));
