@@ -43,10 +43,10 @@
     <jmh.version>1.37</jmh.version>
     <teavm.version>0.16.0</teavm.version>
     <test.classes.directory>test-classes</test.classes.directory>
-    <!-- "make test" leaves out tests with the tags "long" and "slow", and starts real nodes only in CrashIT -->
+    <!-- "make test" leaves out tests with the tags "long", "slow" and "check", and starts real nodes only in CrashIT -->
     <test.groups/>
-    <test.excluded.groups>long,slow</test.excluded.groups>
-    <slow.groups>slow</slow.groups>
+    <test.excluded.groups>long,slow,check</test.excluded.groups>
+    <slow.groups>slow | check</slow.groups>
     <integration.tests>**/CrashIT.java</integration.tests>
     <integration.excluded.groups/>
     <!-- the number of JVMs for unit tests. The Makefile chooses it by the processors -->
@@ -681,7 +681,7 @@
       <id>check</id>
       <properties>
         <test.groups>long &amp; check</test.groups>
-        <slow.groups>slow &amp; check</slow.groups>
+        <slow.groups>check</slow.groups>
         <integration.excluded.groups>long</integration.excluded.groups>
       </properties>
     </profile>

@@ -48,7 +48,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks which roots and packages use which, and which classes use threads, clocks, files and sockets. */
-@Tag("slow")
 @Tag("check")
 class ArchitectureTest {
     private static final String ROOT = "io.ringleader.";

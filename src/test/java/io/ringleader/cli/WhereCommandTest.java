@@ -84,6 +84,7 @@ class WhereCommandTest extends CommandHarness {
         assertThat(where("hello")).isZero();
     }
 
+    @Tag("check")
     @Test
     void withoutALeaderTheExitCodeIsOne() {
         leaderlessRounds.set(Integer.MAX_VALUE);

@@ -19,6 +19,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RingRecordTest {
@@ -38,6 +39,7 @@ class RingRecordTest {
         assertThat(RingRecord.decode(record.encode())).isEqualTo(record);
     }
 
+    @Tag("check")
     @Property(tries = 200)
     void theConfigurationReaderTakesItsText(@ForAll("records") RingRecord record) throws ConfigException {
         String secret = "a \"secret\" with \\ and \n in it";

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class InterruptsTest {
         ROLES.setFilter(null);
     }
 
+    @Tag("check")
     @Test
     void noCallbackStopsAReplicaBySettingTheInterruptFlag() throws IOException {
         ROLES.setFilter(record -> interrupt("logger", true));

@@ -16,6 +16,7 @@ import java.util.Random;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,7 @@ class LogFileTest {
         assertThat(warnings.lines).singleElement().asString().contains("Replica " + CREATED.server() + " discards");
     }
 
+    @Tag("check")
     @Test
     void aLargeBlockIsSyncedOnce() throws IOException {
         Path events = directory.resolve("syncs.jfr");

@@ -131,6 +131,7 @@ class TransportTest implements Transport.Receiver {
         assertThat(warnings.lines).singleElement().asString().contains("Replica 1 cannot get the address of replica 2");
     }
 
+    @Tag("check")
     @Test
     void eachOutageLogsOneWarningWithTheAddress() throws IOException {
         Transport sender = start(1, 500);

@@ -8,6 +8,7 @@ import io.ringleader.config.RingOrder;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.TextClient;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the metrics of a node about transactions and moving partitions. */
@@ -51,6 +52,7 @@ class ChangesInMetricsTest {
                 .isCloseTo(sum("ringleader_items_bytes") / sum("ringleader_items_limit_bytes"), withinPercentage(2));
     }
 
+    @Tag("check")
     @Test
     void movingPartitionsAreCountedWithTheirBytes() {
         TextClient client = cluster.client(1);

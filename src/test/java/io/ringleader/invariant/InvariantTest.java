@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.JavaCommand;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,7 @@ class InvariantTest {
         assertThat(Invariant.isAudited()).isTrue();
     }
 
+    @Tag("check")
     @Test
     @Timeout(60)
     void inProductionOnlyARequiredRuleStopsTheProgram() throws Exception {

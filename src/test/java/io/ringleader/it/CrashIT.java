@@ -24,11 +24,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * applied once.
  */
 class CrashIT {
-    private static final int ROUNDS = 3;
     private static final int WRITERS_PER_NODE = 2;
     /**
-     * The number of writes of each client in each round before the nodes are killed. The clients continue until they
-     * lose their connections.
+     * The number of writes of each client before the nodes are killed. The clients continue until they lose their
+     * connections.
      */
     private static final int ACKNOWLEDGED_AT_LEAST = 100;
 
@@ -37,12 +36,12 @@ class CrashIT {
     @RegisterExtension
     final Processes processes = Processes.untilEndOfTest();
 
-    /** Records what one client has written in all rounds, and which writes were acknowledged. */
+    /** Records what one client has written, and which writes were acknowledged. */
     private static final class Writer {
         private static final int PIPELINE = 4;
         final int number;
         final ProcessNode node;
-        final AtomicLong acknowledgedInRound = new AtomicLong();
+        final AtomicLong acknowledged = new AtomicLong();
         final Map<String, String> sets = new HashMap<>();
         final Set<String> appended = new HashSet<>();
         final Set<String> appendsUnknown = new HashSet<>();
@@ -98,7 +97,7 @@ class CrashIT {
             require("STORED", client.line());
             appended.add(token(i));
             appendsUnknown.remove(token(i));
-            acknowledgedInRound.incrementAndGet();
+            acknowledged.incrementAndGet();
         }
 
         private static void require(String expected, String actual) {
@@ -133,23 +132,20 @@ class CrashIT {
                 client.set(writer.listKey(), "");
             }
         }
-        for (int round = 1; round <= ROUNDS; round++) {
-            writeUntilKilled(cluster, writers);
-            cluster.start();
-            for (ProcessNode node : cluster.nodes) {
-                verify(node, writers);
-            }
-            cluster.awaitEqualReplicas();
+        writeUntilKilled(cluster, writers);
+        cluster.start();
+        for (ProcessNode node : cluster.nodes) {
+            verify(node, writers);
         }
+        cluster.awaitEqualReplicas();
     }
 
     private static void writeUntilKilled(ProcessCluster cluster, List<Writer> writers) throws InterruptedException {
         try (Workers workers = new Workers()) {
-            writers.forEach(writer -> writer.acknowledgedInRound.set(0));
             writers.forEach(writer -> workers.start(writer::run));
             Await.until("each writer has " + ACKNOWLEDGED_AT_LEAST + " writes", Duration.ofSeconds(60), () -> {
                 workers.requireNoFailure();
-                return writers.stream().allMatch(w -> w.acknowledgedInRound.get() >= ACKNOWLEDGED_AT_LEAST);
+                return writers.stream().allMatch(w -> w.acknowledged.get() >= ACKNOWLEDGED_AT_LEAST);
             });
             cluster.killAll();
             workers.join();

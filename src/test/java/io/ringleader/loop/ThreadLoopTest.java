@@ -12,6 +12,7 @@ import java.util.concurrent.Exchanger;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ThreadLoopTest {
@@ -62,6 +63,7 @@ class ThreadLoopTest {
     /**
      * In each round, the loop is about to fall asleep, asleep, or waking up. A lost wake-up would stop the exchange.
      */
+    @Tag("check")
     @Test
     void noWakeUpIsLost() throws Exception {
         SynchronousQueue<Integer> answers = new SynchronousQueue<>();

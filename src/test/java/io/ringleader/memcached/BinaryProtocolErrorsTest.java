@@ -17,6 +17,7 @@ import io.ringleader.store.execute.ResultWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -136,6 +137,7 @@ class BinaryProtocolErrorsTest {
         talk.exchange(packet, NOOP_ANSWER);
     }
 
+    @Tag("check")
     @Test
     void theBodyOfARefusedRequestIsNotKept() {
         talk.exchange(header(0x01, 1, 8, 1 << 30), error(0x01, 3, "Too large."));

@@ -37,11 +37,13 @@ class BinaryProtocolFuzzTest {
         assertOneOutcome(input, new Random(seed));
     }
 
+    @Tag("check")
     @Property(tries = 3000)
     void sessionsHaveOneOutcome(@ForAll("sessions") byte[] session, @ForAll long seed) {
         assertOneOutcome(session, new Random(seed));
     }
 
+    @Tag("check")
     @Property(tries = 3000)
     void loginsHaveOneOutcome(@ForAll("logins") byte[] session, @ForAll long seed) {
         assertOneOutcome(session, new Random(seed), SOMEBODY);

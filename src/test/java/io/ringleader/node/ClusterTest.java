@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the promises to clients in a simulated cluster without faults. */
@@ -133,6 +134,7 @@ class ClusterTest {
         }
     }
 
+    @Tag("check")
     @Test
     void aBurstIsSplitIntoFramesOfLimitedLength() {
         OneThreadCluster cluster = OneThreadCluster.running(11, options -> {

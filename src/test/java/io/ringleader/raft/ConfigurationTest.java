@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,7 @@ class ConfigurationTest {
         assertThat(reachedByMajority(values)).isEqualTo(naive(values));
     }
 
+    @Tag("check")
     @Property
     void aConfigurationIsReadAsItWasWritten(
             @ForAll long version, @ForAll @Size(max = 9) Set<Long> voters, @ForAll @Size(max = 9) Set<Long> next) {

@@ -14,6 +14,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +79,7 @@ class CopysetsPropertyTest {
     }
 
     /** Compares with all ways to give the same copysets to the partitions. */
+    @Tag("check")
     @Property(tries = 200)
     void theChangeFromSpreadCopiesAsFewReplicasAsPossible(
             @ForAll("inputs") Input any, @ForAll @IntRange(min = 1, max = 12) int partitions) {

@@ -15,6 +15,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 class RingPropertyTest {
@@ -75,6 +76,7 @@ class RingPropertyTest {
                 .isEqualTo(input.partitions * input.replicas);
     }
 
+    @Tag("check")
     @Property(tries = 300)
     void aNodeThatComesOrGoesMovesLittleMoreThanItsShare(@ForAll("usualRing") Input input, @ForAll Random random) {
         List<Integer> fewer = new ArrayList<>(input.nodeIds);

@@ -17,6 +17,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +69,7 @@ class ZonesPropertyTest {
      * The replicas of each partition are spread over the zones as evenly as possible. Moving one of them to another
      * zone would not help.
      */
+    @Tag("check")
     @Property(tries = 500)
     void replicasOfAPartitionAreInDifferentZonesAsFarAsThereAreEnough(@ForAll("inputs") Input input) {
         Ring ring = input.build();
@@ -89,6 +91,7 @@ class ZonesPropertyTest {
      * The level is the number of partitions that each node has if they are spread evenly. Nodes have more if their zone
      * needs more, and fewer if their zone cannot take so many.
      */
+    @Tag("check")
     @Property(tries = 500)
     void noNodeHoldsMoreThanTheLoadFactorAllowsWhereZonesLeaveAChoice(@ForAll("inputs") Input input) {
         Ring ring = input.build();

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClusterFileTest {
@@ -46,6 +47,7 @@ class ClusterFileTest {
         assertContains(disk, FOUNDED);
     }
 
+    @Tag("check")
     @Test
     void aCrashLeavesTheOldOrTheNewClusterFile() throws IOException {
         boolean crashed = true;

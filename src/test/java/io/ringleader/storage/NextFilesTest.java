@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,6 +71,7 @@ class NextFilesTest {
         }
     }
 
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(strings = {"", "wal"})
     void twoCrashesAtAnyWritesLoseNeitherTheNewFilesNorTheOldFiles(String mounted) throws IOException {

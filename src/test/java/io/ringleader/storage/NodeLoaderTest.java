@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NodeLoaderTest {
@@ -338,6 +339,7 @@ class NodeLoaderTest {
         assertThat(restarted().groups()).containsExactly(Map.entry(1, PersistentState.of(NEXT)));
     }
 
+    @Tag("check")
     @Test
     void aCrashBetweenTwoReplicasNeverMixesThem() throws IOException {
         Set<Object> seen = new HashSet<>();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how one replica flushes only its cached items. */
@@ -157,6 +158,7 @@ class CacheFlushTest {
     }
 
     /** One replica loads snapshots in the middle of sweeps, and the other replica knows other prefixes. */
+    @Tag("check")
     @Test
     void replicasStayEqualAndRightUnderRandomWritesAndFlushes() {
         Random random = new Random(1);

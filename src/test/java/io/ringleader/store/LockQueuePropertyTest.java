@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Random entries for four keys. The queue votes again only on some waiters after each entry, so it could overlook a waiter. */
 class LockQueuePropertyTest {
@@ -60,6 +61,7 @@ class LockQueuePropertyTest {
                 .toArray(Part[]::new);
     }
 
+    @Tag("check")
     @Property(tries = 100)
     void aReplicaThatLoadsASnapshotDecidesAlike(@ForAll long seed) {
         begin(seed);
@@ -71,6 +73,7 @@ class LockQueuePropertyTest {
         }
     }
 
+    @Tag("check")
     @Property(tries = 200)
     void eachWaiterGetsAVoteWhenAllHoldersEnd(@ForAll long seed) {
         begin(seed);

@@ -42,6 +42,7 @@ class MalformedInputPropertyTest {
         refuseOrApply(new PartitionStore(1), batch);
     }
 
+    @Tag("check")
     @Property(tries = 1500)
     void damagedBatchesAreRefusedOrApplied(@ForAll("commands") List<Command> commands, @ForAll long seed) {
         Random random = new Random(seed);

@@ -19,12 +19,14 @@ import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** No entry can notice whether the items of a child have moved. */
 class SplitPropertyTest {
     private static final CachePrefixes CACHE = new CachePrefixes(List.of("c"));
     private static final int KEYS = 1_500;
 
+    @Tag("check")
     @Property(tries = 60, shrinking = ShrinkingMode.OFF)
     void aChildThatInheritsEqualsAChildThatWasLoaded(@ForAll Random random) throws IOException {
         Partitioning next = new Partitioning(1 + random.nextInt(4), random.nextBoolean());

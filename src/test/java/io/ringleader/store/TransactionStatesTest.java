@@ -6,16 +6,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TransactionStatesTest {
+    @Tag("check")
     @Test
     void twoParticipantsAlwaysAgree() {
         assertThat(new TransactionStates(2, 2, 0).visitAll()).isGreaterThan(10_000);
     }
 
+    @Tag("check")
     @Test
     void threeParticipantsAlwaysAgree() {
         assertThat(new TransactionStates(3, 1, 0).visitAll()).isGreaterThan(10_000);
     }
 
+    @Tag("check")
     @Test
     void participantsAgreeEvenIfTheTransactionWaitsForLocks() {
         assertThat(new TransactionStates(2, 1, 0).visitAll(0b11))

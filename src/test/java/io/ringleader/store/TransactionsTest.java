@@ -10,6 +10,7 @@ import io.ringleader.store.command.Op;
 import io.ringleader.store.command.ReadKeys;
 import io.ringleader.store.item.Item;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TransactionsTest {
@@ -196,6 +197,7 @@ class TransactionsTest {
         }
     }
 
+    @Tag("check")
     @Test
     void randomTransactionsBehaveLikeThePlainModel() {
         for (long seed = 0; seed < 300; seed++) {

@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What operators read about nodes with empty directories. */
@@ -42,6 +43,7 @@ class NewClusterAdviceTest {
         assertThat(status()).contains("ringleader recover").doesNotContain("A new cluster");
     }
 
+    @Tag("check")
     @Test
     void aNodeWithANewDiskSaysThatItCopiesItsReplicas() {
         cluster.start().awaitLeaders().awaitVoters();

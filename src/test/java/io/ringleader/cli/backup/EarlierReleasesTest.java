@@ -103,6 +103,7 @@ class EarlierReleasesTest {
     }
 
     /** The time of a partition stands still while its nodes are down. The node was stopped right after kept.backup. */
+    @Tag("check")
     @ParameterizedTest
     @MethodSource("releases")
     void anItemKeepsTheTimeToLiveThatItHadWhenItsNodeStopped(Path release) throws IOException {

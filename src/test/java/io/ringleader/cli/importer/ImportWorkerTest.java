@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests an import while clients change the copied item {@code k} in memcached and in the cluster. */
@@ -84,6 +85,7 @@ class ImportWorkerTest {
                         + " (such as k).");
     }
 
+    @Tag("check")
     @Test
     void aNodeThatFailsIsAskedAgain() throws Exception {
         assertThat(copy(List.of(OLD, OLD), List.of("EN", "SERVER_ERROR not applied", "HD c5")))

@@ -11,6 +11,7 @@ import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A gateway sends a hold again while a transaction is prepared. This renews the hold, even if it has expired. */
@@ -22,6 +23,7 @@ class RenewedHoldTest {
     /** A partition that has another leader than partition 0. */
     private int second;
 
+    @Tag("check")
     @Test
     void aListHasWholeTransactionsAlthoughALeaderWasCutOffBeforeTheHoldExpired() throws Exception {
         cluster = OneThreadCluster.running(1, options -> {

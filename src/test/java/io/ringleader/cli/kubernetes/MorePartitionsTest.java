@@ -3,6 +3,7 @@ package io.ringleader.cli.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.RingRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,6 +89,7 @@ class MorePartitionsTest {
         assertThat(ringOfFile().partitions()).isEqualTo(16);
     }
 
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void aNodeThatDiesMeanwhileKeepsItsFileAndGetsMoreMemory(int closedNodes) {

@@ -8,6 +8,7 @@ import java.io.Writer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -39,6 +40,7 @@ class OutageTest {
         return code.get();
     }
 
+    @Tag("check")
     @Test
     void aSignalEndsTheCommandOnAStalledTerminal() throws Exception {
         assertThat(exitCodeAfterSigterm(stalled)).isEqualTo(143);

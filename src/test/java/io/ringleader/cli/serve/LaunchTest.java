@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class LaunchTest {
         return Long.parseLong(flags(machineMiB, List.of(), options).replaceFirst("-Xmx(\\d+)m.*", "$1"));
     }
 
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(ints = {2, 16, 64, 128, 256, 512, 1_024, 8_192})
     void theHeapHasRoomForAllItemsAndClients(int memoryMiB) {
@@ -160,6 +162,7 @@ class LaunchTest {
     }
 
     /** Otherwise the user would get a stack trace instead of the sentence of {@code serve}. */
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(
             strings = {

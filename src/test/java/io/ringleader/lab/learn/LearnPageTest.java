@@ -7,12 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the course in docs/learn.md lists the exercises as they are. */
 class LearnPageTest {
     private static final Path PAGE = Path.of("docs/learn.md");
 
+    @Tag("check")
     @Test
     void theTableForTeachersHasEveryExercise() throws IOException {
         List<Level> levels = Level.all();

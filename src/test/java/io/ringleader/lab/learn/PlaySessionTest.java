@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,7 @@ class PlaySessionTest {
         return Script.names();
     }
 
+    @Tag("check")
     @ParameterizedTest(name = "{0}")
     @MethodSource("scripts")
     void aSessionTracesALineLikeTheScript(String name) throws IOException {
@@ -35,6 +37,7 @@ class PlaySessionTest {
         }
     }
 
+    @Tag("check")
     @ParameterizedTest(name = "{0}")
     @MethodSource("scripts")
     void aReplayEndsLikeTheLinesOneByOne(String name) throws IOException {

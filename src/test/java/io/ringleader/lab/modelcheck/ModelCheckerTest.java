@@ -91,6 +91,7 @@ class ModelCheckerTest {
                 .contains("Durable Commitment: node 1 has committed 1@1, which is on the disks of only [1]");
     }
 
+    @Tag("check")
     @Test
     void aConflictThatStaysOnTheDiskIsFound() {
         assertThat(violation(Bounds.of(3, 2, 1), Fault.OVERWRITES_ARE_LOST)).contains("Durable Commitment");

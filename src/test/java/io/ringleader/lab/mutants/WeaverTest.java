@@ -17,6 +17,7 @@ class WeaverTest {
     @TempDir
     Path directory;
 
+    @Tag("check")
     @Test
     void severalMutantsOfOneMethodCompile() throws IOException {
         weave("vote-forgotten-on-restart", "term-not-persisted", "vote-before-its-fsync", "conflicting-entry-kept");

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No client can stop the other clients, or fill the heap. */
@@ -35,6 +36,7 @@ class ClientLoopTest {
         }
     }
 
+    @Tag("check")
     @Test
     void aClientThatReadsNothingGetsOnlyWhatItsSocketHolds() throws IOException {
         int keys = 2_000;

@@ -16,6 +16,7 @@ import io.ringleader.node.apply.StoreHost;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lets clients compete for locks at two proxies. The workloads fail by themselves if an answer is wrong or late. */
@@ -60,12 +61,14 @@ class ContestTest {
         assertThat(coverage.count(sight.toString())).as(sight.toString()).isPositive();
     }
 
+    @Tag("check")
     @Test
     void aTransactionIsRefusedOnlyIfARivalHasChangedItsKey() {
         race(3, Move.CAS, Move.CHECK, Move.INTERACTIVE);
         assertSeen(Sight.RIVAL_REFUSED);
     }
 
+    @Tag("check")
     @Test
     void aNamedTransactionIsNotRefusedForTheEffectOfItsCopy() {
         race(2, Move.TWICE);
@@ -78,27 +81,32 @@ class ContestTest {
         assertSeen(Sight.RIVAL_COUNTED);
     }
 
+    @Tag("check")
     @Test
     void transactionsOfManyPartitionsDoNotStarveEachOther() {
         race(new Rivals.Habits(8, 16, List.of(Move.WIDE)), INDEX, WrongClocks.NONE);
     }
 
+    @Tag("check")
     @Test
     void writersWhoseKeysFormARingDoNotStarve() {
         race(new Rivals.Habits(3, 3, List.of(Move.RING)), INDEX, WrongClocks.NONE);
     }
 
+    @Tag("check")
     @Test
     void aCrowdOfWritersDoesNotStarve() {
         race(new Rivals.Habits(48, 2, List.of(Move.BLIND)), INDEX, WrongClocks.NONE);
     }
 
+    @Tag("check")
     @Test
     void wrongClocksLetNoWriterStarve() {
         race(new Rivals.Habits(24, 2, List.of(Move.BLIND)), INDEX, WrongClocks.ALL);
     }
 
     /** Two rivals take the keys of the third rival in turn, and wait only in the other partition. */
+    @Tag("check")
     @Test
     void aWriterWhoseClockIsAheadGetsTwoKeysOfOnePartition() {
         OneThreadCluster narrow = OneThreadCluster.forProxies(1, options -> options.partitions = 2);
@@ -110,11 +118,13 @@ class ContestTest {
         assertSeen(Sight.RIVALS_RACED);
     }
 
+    @Tag("check")
     @Test
     void plainCommandsGetTheKeysOfWaitingTransactions() {
         race(withGuests(Move.TAIL, Move.PLAIN_WRITE, Move.PLAIN_READ), INDEX, WrongClocks.NONE);
     }
 
+    @Tag("check")
     @Test
     void aLeaseHidesNoTransactionThatHasWaitedForALock() {
         race(withGuests(Move.BLIND, Move.LOCAL, Move.LOCAL), LOCAL, WrongClocks.NONE);

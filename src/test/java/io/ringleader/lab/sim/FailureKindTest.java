@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,7 @@ class FailureKindTest {
                 .isEqualTo(FailureKind.SAFETY);
     }
 
+    @Tag("check")
     @Test
     void aSlowSeedFailsButGoesOnThroughTheCheckOfLinearizability() {
         long seed = Seeds.withHistory().findFirst().orElseThrow();

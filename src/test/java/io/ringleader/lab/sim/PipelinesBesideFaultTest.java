@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.workload.PipelinesBesideFault;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the simulator's check {@link PipelinesBesideFault} with two faults that few seeds draw. */
@@ -37,6 +38,7 @@ class PipelinesBesideFaultTest {
         assertThatCode(() -> check.run(true)).doesNotThrowAnyException();
     }
 
+    @Tag("check")
     @Test
     void aFullDiskDoesNotSlowThePipelinesOfOtherPartitions() {
         cluster.disk(VICTIM).faults().setCapacityBytes(0);

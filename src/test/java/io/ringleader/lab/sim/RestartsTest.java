@@ -8,6 +8,7 @@ import io.ringleader.lab.sim.Restarts.Victim;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.node.OneThreadCluster;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ class RestartsTest {
     private long longestMillis;
     private long answeredMillis;
 
+    @Tag("check")
     @ParameterizedTest
     @CsvSource({"3, ORDER, TARGET", "3, ORDER, SOURCE", "3, STOP, SOURCE", "5, ORDER, TARGET", "5, ORDER, SOURCE"})
     void aKillAtEachStepOfATransferDelaysWritesOnlyBriefly(int nodes, Cause cause, Victim victim) {
@@ -30,6 +32,7 @@ class RestartsTest {
     }
 
     /** The seed decides whether the target dies before it learns of the transfer, so one seed may miss that case. */
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void aKillWhileALeadershipReturnsDelaysWritesOnlyBriefly(long seed) {

@@ -24,6 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how connections and loops end, and other promises that are not about the transfer of bytes. */
@@ -343,6 +344,7 @@ class SelectorLoopLifeTest extends SelectorLoopHarness {
     }
 
     /** The work of the garbage collector must not depend on the number of requests. */
+    @Tag("check")
     @Test
     void aRequestAllocatesNothingOnTheLoop() throws Exception {
         SelectorLoop loop = serve(LIMITS, RequestEcho::new);

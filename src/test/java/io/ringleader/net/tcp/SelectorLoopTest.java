@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -244,6 +245,7 @@ class SelectorLoopTest extends SelectorLoopHarness {
     }
 
     /** The budget has room for only two of the announced requests. */
+    @Tag("check")
     @Test
     void aPausedRequestKeepsOnlyTheRoomForWhatHasArrived() throws Exception {
         serve(tight(2 * PATIENCE_NANOS), RequestEcho::new);

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the statistics, lists and watchers for operators in a simulated cluster. */
@@ -74,6 +75,7 @@ class AdministrationClusterTest {
         assertThat(listed).isEqualTo(expected);
     }
 
+    @Tag("check")
     @Test
     void aSlowReaderOfAListDelaysOthersOnlyBriefly() {
         OneThreadCluster cluster = OneThreadCluster.running(12);

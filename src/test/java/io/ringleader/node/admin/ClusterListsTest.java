@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.node.RawClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which writes a list of keys includes. */
@@ -17,6 +18,7 @@ class ClusterListsTest {
     }
 
     /** Pipelined adds become a run, which is acknowledged before its partitions know that it is committed. */
+    @Tag("check")
     @Test
     void aListHasAllKeysOfAnEarlierRun() {
         for (long delayMillis : new long[] {0, 2, 20, 100}) {

@@ -74,6 +74,7 @@ class ClusterTimeTest {
         assertThat(cluster.client(1).value("lock")).isNull();
     }
 
+    @Tag("check")
     @Test
     void afterAStartWithAWrongClockALockIsHeldAsLongAsAsked() {
         restartWithOneWrongClock(2, TWO_HOURS_MILLIS);
@@ -94,6 +95,7 @@ class ClusterTimeTest {
         assertThat(cluster.client(1).value(counter)).isEqualTo("2");
     }
 
+    @Tag("check")
     @Test
     void anItemTouchedInATransactionLivesAsLongAsAsked() {
         String key = cluster.keyOf(2, 0);
@@ -105,6 +107,7 @@ class ClusterTimeTest {
         assertThat(millisHeld(key)).isBetween(59_000L, 62_000L);
     }
 
+    @Tag("check")
     @Test
     void aUnixTimeIsUnderstoodByTheClockOfTheClientsNode() {
         int leader = cluster.leaderOf(0);
@@ -117,6 +120,7 @@ class ClusterTimeTest {
         assertThat(millisHeld(key)).isBetween(58_000L, 62_000L);
     }
 
+    @Tag("check")
     @Test
     void whileAllNodesAreDownTimeStandsStill() {
         List<String> keys = keysOfAllPartitions();

@@ -14,6 +14,7 @@ import io.ringleader.storage.ClockFile.Position;
 import io.ringleader.store.PartitionStore;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -116,6 +117,7 @@ class DowntimeTest {
      * The read must reach the follower before the follower has applied the noted entry. This depends on the node's own reads at
      * its start, so the test tries many moments.
      */
+    @Tag("check")
     @Test
     void theFirstReadAtAFollowerFindsNoExpiredCode() {
         for (int millis = 0; millis <= 600; millis += 25) {

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The pipelines of a proxy share their runs. Shows that a client with keys of its own suffers little from its neighbours. */
@@ -104,6 +105,7 @@ class IndependentPipelinesTest {
         return sender(sets(i -> "own" + i));
     }
 
+    @Tag("check")
     @Test
     void aPartitionThatGoesSilentDelaysOtherPipelinesOnlyBriefly() {
         start(1);
@@ -180,6 +182,7 @@ class IndependentPipelinesTest {
         return senders;
     }
 
+    @Tag("check")
     @Test
     void noPipelineStarvesIfTwentyProxiesChangePopularKeys() {
         start(3);
@@ -187,6 +190,7 @@ class IndependentPipelinesTest {
     }
 
     /** Without turns, their runs abort each other, and only about 300 pipelines are answered. */
+    @Tag("check")
     @Test
     void threeBusyProxiesTakeTurnsAtPopularKeys() {
         start(3);
@@ -196,6 +200,7 @@ class IndependentPipelinesTest {
     }
 
     /** Partitions refuse a run for large values as they do for locked keys, but waiting for a turn would not help. */
+    @Tag("check")
     @Test
     void largeValuesInManyPartitionsAreNotTakenForPopularKeys() {
         start(3);
@@ -213,6 +218,7 @@ class IndependentPipelinesTest {
     }
 
     /** The popular key makes its partition the gate of most runs. */
+    @Tag("check")
     @Test
     void aGateThatGoesSilentDelaysOtherPipelinesOnlyBriefly() {
         start(1);

@@ -8,6 +8,7 @@ import io.ringleader.lab.sim.TextClient;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -15,6 +16,7 @@ class LargeBesideSmallWritesTest {
     private static final int LARGE_WRITES = 4;
 
     /** The small writes overlap, so the leader always has an uncommitted entry. */
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(longs = {128, 512})
     void aFullBatchDoesNotWaitUntilAllSmallWritesAreCommitted(long heapMib) {

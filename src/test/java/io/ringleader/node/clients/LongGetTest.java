@@ -7,6 +7,7 @@ import io.ringleader.node.OneThreadCluster;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Gets whose lines have more than 1 MiB, at a node with the limits of a real heap. */
@@ -32,6 +33,7 @@ class LongGetTest {
         assertThat(cluster.probe(1).ledger().held()).isEmpty();
     }
 
+    @Tag("check")
     @Test
     void aGetOfAHundredThousandKeysFindsItsValuesInOrder() {
         IntStream.of(0, 50_000, 99_999).forEach(number -> cluster.set(1, key(number), "v" + number));
@@ -41,6 +43,7 @@ class LongGetTest {
                 .containsExactly("v0", "v50000", "v99999");
     }
 
+    @Tag("check")
     @Test
     void aLineAboveTheLimitGetsAnErrorWithTheLimitAndTheConnectionGoesOn() {
         TextClient client = cluster.client(1);

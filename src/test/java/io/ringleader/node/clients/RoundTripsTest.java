@@ -150,6 +150,7 @@ class RoundTripsTest {
         assertThat(median(() -> "incr hot 1")).isLessThan(4.3);
     }
 
+    @Tag("check")
     @Test
     void aPipelineWithAHotKeyIsAsFastAsItsCommandsOneByOne() {
         double inTurn = new Clients(

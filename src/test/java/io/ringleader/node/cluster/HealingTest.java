@@ -12,6 +12,7 @@ import io.ringleader.raft.Raft;
 import io.ringleader.storage.DamagedFiles;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes that find their files damaged when they start, in a simulated cluster. */
@@ -152,6 +153,7 @@ class HealingTest {
         getOverCrashes(filled(2, 3), "cluster");
     }
 
+    @Tag("check")
     @Test
     void givingUpAReplicaSurvivesACrashAtEveryChange() {
         OneThreadCluster cluster = filled(2, 3);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ class SmallDiskTest {
         return cluster;
     }
 
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void theLogLeavesRoomForSnapshotsEvenIfTheyAreSlow(int nodes) {

@@ -3,6 +3,7 @@ package io.ringleader.node.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.node.OneThreadCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes that restart, and need some seconds to read and apply their logs. */
@@ -39,6 +40,7 @@ class CatchingUpTest {
         cluster.stallLoop(node, "read", READS_MILLIS);
     }
 
+    @Tag("check")
     @Test
     void thePreferredLeaderLeadsAgainOnlyWhenItHasAppliedItsLog() {
         cluster.runMillis(600_000); // the next leader forgets the backoff of its earlier transfers

@@ -185,6 +185,7 @@ class ClusterFaultsTest {
                 .isEqualTo(cluster.probe(leader).appliedIndex(0));
     }
 
+    @Tag("check")
     @Test
     void aSlowClientReceivesAllItsAnswers() {
         OneThreadCluster cluster =

@@ -198,6 +198,7 @@ class LeaveTest {
         assertThat(waiting.text()).doesNotContain("STORED");
     }
 
+    @Tag("check")
     @Test
     void noLeadershipIsTransferredToAStoppingNode() {
         OneThreadCluster cluster = cluster(16, PARTITIONS, 10 * STOP_MILLIS);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -13,6 +14,7 @@ class LostResultsTest {
     private OneThreadCluster cluster;
     private long longestMillis;
 
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4})
     void aResetConnectionCostsLessThanAnElectionTimeout(int nodes) {

@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Load balancers send {@code version} to check whether a node is healthy. Tests the answers in a simulated cluster. */
@@ -151,6 +152,7 @@ class ReadinessTest {
         return partition;
     }
 
+    @Tag("check")
     @Test
     void aDeadPartitionSendsNobodyAway() {
         OneThreadCluster cluster = withDeadPartitions();
@@ -169,6 +171,7 @@ class ReadinessTest {
     }
 
     /** While a partition has lost its majority, operators must still be able to replace other nodes. */
+    @Tag("check")
     @Test
     void aDeadPartitionKeepsNoNodeFromBeingCaughtUp() {
         OneThreadCluster cluster = withDeadPartitions();

@@ -46,6 +46,7 @@ class StalledLeaderTest {
         }
     }
 
+    @Tag("check")
     @Test
     void aPreferredNodeWithAStalledDiskDoesNotLead() {
         OneThreadCluster cluster = cluster(20);

@@ -8,6 +8,7 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.node.status.LinkFacts;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What nodes tell the status page about proxies. */
@@ -33,6 +34,7 @@ class LinkFactsTest {
         assertThat(sum(cluster, LinkFacts::reads)).isEqualTo(7);
     }
 
+    @Tag("check")
     @Test
     void anIdleProxyHasLinksButNoCommands() {
         OneThreadCluster cluster = OneThreadCluster.forProxies(2, options -> {});
@@ -47,6 +49,7 @@ class LinkFactsTest {
                 .isZero();
     }
 
+    @Tag("check")
     @Test
     void aRefusalIsShownUntilTheProxyHasBeenGoneForAMinute() {
         OneThreadCluster cluster = OneThreadCluster.running(3);

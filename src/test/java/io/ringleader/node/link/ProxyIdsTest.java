@@ -10,6 +10,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.store.command.ChannelIds;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How proxies get and keep their ids, even if they reach only one node. */
@@ -82,6 +83,7 @@ class ProxyIdsTest {
         assertThat(reservedAt(cluster.leaderOf(0))).containsExactly(idOf(proxy));
     }
 
+    @Tag("check")
     @Test
     void anIdStaysReservedWhileOnlyAFollowerHasItsLink() {
         start(3);
@@ -91,6 +93,7 @@ class ProxyIdsTest {
         assertThat(idOf(reachingOnly(cluster.leaderOf(0), 3))).isNotEqualTo(idOf(far));
     }
 
+    @Tag("check")
     @Test
     void aLeaderWithoutLinksReusesTheIdOfAVanishedProxy() {
         start(3);

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How many locks and records the transactions of proxies may cause. The limit of these nodes is 256 KiB. */
@@ -130,6 +131,7 @@ class TransactionLimitTest {
         assertThat(answers).containsOnly("STORED");
     }
 
+    @Tag("check")
     @Test
     void transactionsThatNeedSixTimesTheLimitTogetherAllCommit() {
         SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
@@ -158,6 +160,7 @@ class TransactionLimitTest {
         assertThat(flood(ManualLink.identified(cluster), 0, 100, 1, ALL)).isGreaterThan(roomAtFirst * 9 / 10);
     }
 
+    @Tag("check")
     @Test
     void aTransactionThatFailsForLackOfRoomSaysSo() {
         TextClient client = new SimProxy(cluster, 1).awaitReady().client();

@@ -14,6 +14,7 @@ import io.ringleader.lab.sim.Terminal;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.recovery.RecoveryId;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -146,6 +147,7 @@ class ClonesTest {
     }
 
     /** A recovery gives the log of the real node a new id. */
+    @Tag("check")
     @Test
     void aRefusedCloneFromBeforeARecoveryStaysOut() throws InterruptedException {
         start(3);
@@ -158,6 +160,7 @@ class ClonesTest {
         requireCloneStaysOut(disk);
     }
 
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aRecoveredCopyChangesNothingInTheRealCluster(boolean isRealNodeDead) throws InterruptedException {
@@ -176,6 +179,7 @@ class ClonesTest {
     }
 
     /** The copy has seen the logs of the other copies, which have the ids of the real logs. */
+    @Tag("check")
     @Test
     void aCopyFromATestClusterDoesNotSilenceTheRealNodes() {
         start(3);

@@ -105,6 +105,7 @@ class ClusterRejoinTest {
         }
     }
 
+    @Tag("check")
     @Test
     void aSurvivorIsNotOutvotedByTwoWipedNodes() {
         for (int seed = 80; seed < 90; seed++) {
@@ -136,6 +137,7 @@ class ClusterRejoinTest {
         }
     }
 
+    @Tag("check")
     @Test
     void aReplacedDiskThatComesBackDoesNotVote() {
         for (int seed = 90; seed < 100; seed++) {
@@ -196,6 +198,7 @@ class ClusterRejoinTest {
     }
 
     /** Each node crashes after some changes of its disk, perhaps before the nodes are connected. */
+    @Tag("check")
     @Test
     void aNewClusterGetsOverACrashAtEveryChangeOfADisk() {
         for (int change = 1; change <= 40; change++) {

@@ -195,6 +195,7 @@ class ClusterRingTest {
      * The first of two changes cannot finish, because a new node dies. So a node stays a voter, although it is in
      * neither of the two new rings.
      */
+    @Tag("check")
     @Test
     void votersThatHaveLeftTheRingFindEachOtherAfterARestart() {
         for (int seed = 1; seed <= 3; seed++) {
@@ -281,6 +282,7 @@ class ClusterRingTest {
     }
 
     /** The copy takes several seconds. Meanwhile, the disk of a voter that stays hangs again and again. */
+    @Tag("check")
     @Test
     void hiccupsOfAVoterDoNotCancelACopy() {
         OneThreadCluster cluster = OneThreadCluster.running(1, options -> {
@@ -314,6 +316,7 @@ class ClusterRingTest {
     }
 
     /** Node 4 is dead, and the ring moves replicas of all partitions to new nodes. Some partitions had no replica on node 4. */
+    @Tag("check")
     @Test
     void partitionsWithADeadVoterMoveFirst() {
         OneThreadCluster cluster = OneThreadCluster.running(2, options -> {
@@ -352,6 +355,7 @@ class ClusterRingTest {
      * A group grows to five voters, but one of the two new nodes dies, so the other new replica cannot become a voter. Meanwhile, it must not fill the disk of its
      * node.
      */
+    @Tag("check")
     @Test
     void aCopyThatNobodyFillsIsGivenUpWhenTheLogIsTooLong() {
         OneThreadCluster cluster = cluster(14, 1);
@@ -392,6 +396,7 @@ class ClusterRingTest {
     }
 
     /** A node with a wrong clock answers, but leads no partition. */
+    @Tag("check")
     @Test
     void partitionsAreServedEvenIfANodeThatStaysMayNotLead() {
         OneThreadCluster cluster = OneThreadCluster.running(7, options -> {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +106,7 @@ class CopiedMachineTest {
         assertThat(cluster.client(3).ask("get order")).contains("paid");
     }
 
+    @Tag("check")
     @ParameterizedTest
     @CsvSource({"1, 2, 3", "1, 3, 2", "2, 1, 3", "2, 3, 1", "3, 1, 2", "3, 2, 1"})
     void theClusterServesWhileItsMachinesMoveOneAfterTheOther(int first, int second, int third) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests simulated clusters in which a second process says that it is node 2. */
@@ -121,6 +122,7 @@ class DuplicateNodeTest {
     }
 
     /** Node 3 cannot reach the real node 2. So it accepts the second process, and tells node 1 about it. */
+    @Tag("check")
     @Test
     void aHealthyNodeStaysEvenIfOneNodeHasAcceptedTheWrongProcess() throws IOException {
         for (int seed = 1; seed <= 5; seed++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The work for a store loop that hangs must not fill the heap. */
@@ -16,6 +17,7 @@ class HangingStoreTest {
     });
 
     /** The leader stays, because the other voters could not serve either. */
+    @Tag("check")
     @Test
     void aLeaderKeepsNoReads() {
         int leader = cluster.leaderOf(0);

@@ -7,6 +7,7 @@ import io.ringleader.net.CapturedLog;
 import io.ringleader.node.OneThreadCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What two nodes say about wrong clocks and late messages. */
@@ -30,6 +31,7 @@ class ClockDifferencesTest {
         assertThat(log.warnings()).singleElement().asString().contains("This node lags", "node 2");
     }
 
+    @Tag("check")
     @Test
     void aLongLagIsNotCalledAWrongClock() {
         delayMessagesOfNode2();
@@ -39,6 +41,7 @@ class ClockDifferencesTest {
                 .noneMatch(each -> each.contains("The clock of"));
     }
 
+    @Tag("check")
     @Test
     void aWrongClockIsReportedAfterALongLag() {
         delayMessagesOfNode2();
@@ -79,6 +82,7 @@ class ClockDifferencesTest {
         assertThat(log.warnings()).anyMatch(each -> each.contains("node 2 is 5.0 s behind"));
     }
 
+    @Tag("check")
     @Test
     void aClockThatDriftsBackIsReported() {
         for (int second = 1; second <= 300; second++) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,6 +97,7 @@ class ProxyLargeAnswersTest {
     }
 
     /** The session has room for only a few of these values, and each value takes 50 ms on its link. */
+    @Tag("check")
     @Test
     void aLongPipelineOfLargeGetsDoesNotWaitForValuesThatHaveNoRoom() {
         for (int key = 0; key < 4; key++) {

@@ -12,6 +12,7 @@ import io.ringleader.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -154,6 +155,7 @@ class ProxyLocksTest {
     }
 
     /** The last COMMIT is still in flight, so both partitions seem silent, and the proxy asks one after the other. */
+    @Tag("check")
     @Test
     void aProxyCommitsEvenIfAllVotesTakeLongerThanTheProxyMayWait() {
         start(3, 2);

@@ -50,6 +50,7 @@ class ProxyTest {
         assertThat(cluster.client(2).value("k")).isEqualTo("v");
     }
 
+    @Tag("check")
     @ParameterizedTest
     @CsvSource({
         "INDEX, kill, 250",
@@ -317,6 +318,7 @@ class ProxyTest {
         assertThat(cluster.client(leader).value(cluster.keyOf(partition, 0))).isNull();
     }
 
+    @Tag("check")
     @ParameterizedTest
     @CsvSource({"1000, v", "60000,"})
     void aStartingProxyDropsTheWritesThatArrivedDuringALongFreeze(long freezeMillis, String value) {
@@ -420,6 +422,7 @@ class ProxyTest {
         assertThat(client.value("k")).isEqualTo("new");
     }
 
+    @Tag("check")
     @Test
     void theIdOfAFrozenProxyIsReusedAfterAMinuteAndTheProxyEnds() {
         OneThreadCluster cluster = allowing(19, options -> options.partitions = 1);

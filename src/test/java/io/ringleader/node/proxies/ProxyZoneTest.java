@@ -12,6 +12,7 @@ import io.ringleader.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -116,6 +117,7 @@ class ProxyZoneTest {
         }
     }
 
+    @Tag("check")
     @ParameterizedTest
     @CsvSource({
         "INDEX, kill, 50",
@@ -183,6 +185,7 @@ class ProxyZoneTest {
     }
 
     /** The proxy has measured short round trips before, so it must adapt. */
+    @Tag("check")
     @ParameterizedTest
     @CsvSource({"INDEX, 25", "LOCAL, 25", "LEASE, 25", "INDEX, 50", "LOCAL, 50", "LEASE, 50"})
     void aHealthyFollowerGetsAllReadsEvenIfTheZonesAreFarApart(Mode reads, long oneWayMillis) {
@@ -211,6 +214,7 @@ class ProxyZoneTest {
     }
 
     /** Each of 40 proxies sends 4 batches, and only 128 may wait at a follower. */
+    @Tag("check")
     @Test
     void theLeaderServesTheReadsThatHaveNoRoomAtTheFollower() {
         start(Mode.INDEX);

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +58,7 @@ class MissedRepartitionTest {
         cluster.runMillis(2_000);
     }
 
+    @Tag("check")
     @ParameterizedTest
     @CsvSource({"3, 8, false", "3, 4, true", "1, 8, false"})
     void revertedNodesServeNothing(int replicas, int partitions, boolean addsKeys) throws InterruptedException {
@@ -69,6 +71,7 @@ class MissedRepartitionTest {
     }
 
     /** The late key keeps partition keys off, so only the ids and the logs differ. */
+    @Tag("check")
     @Test
     void revertedNodesServeNothingAfterARepartitionThatChangedNoPartition() throws InterruptedException {
         String key = cluster.strayKey();
@@ -84,6 +87,7 @@ class MissedRepartitionTest {
         assertThat(isReverted(1)).isFalse();
     }
 
+    @Tag("check")
     @Test
     void aNodeThatJoinedAfterTheSnapshotsSilencesThemIfTheirFileNamesIt() throws InterruptedException {
         RingRecord old = cluster.ring();
@@ -97,6 +101,7 @@ class MissedRepartitionTest {
         requireSilence(1, 2, 3);
     }
 
+    @Tag("check")
     @Test
     void onlyReplicasStaySilentAfterARestartWithoutTheNewerNode() throws InterruptedException {
         cluster = new StockedCluster(3, 1);
@@ -111,6 +116,7 @@ class MissedRepartitionTest {
         requireSilence(reverted);
     }
 
+    @Tag("check")
     @Test
     void revertedNodesStaySilentWithoutTheNewerNode() throws InterruptedException {
         revertTwoNodes();
@@ -226,6 +232,7 @@ class MissedRepartitionTest {
         assertThat(cluster.client(3).value("later")).isEqualTo("kept");
     }
 
+    @Tag("check")
     @Test
     void anEarlierRecoveryDoesNotHideTheRepartition() throws InterruptedException {
         List.of(2, 3).forEach(cluster::replace);

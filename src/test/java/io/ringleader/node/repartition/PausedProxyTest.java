@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -50,6 +51,7 @@ class PausedProxyTest {
         });
     }
 
+    @Tag("check")
     @Test
     void eachIncrCountsOnceAndWaitsLessThanASecondInTwoRepartitions() throws InterruptedException {
         client.ask(TextClient.set("n", 0, "0"));

@@ -12,6 +12,7 @@ import io.ringleader.config.SettingsOrder;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.store.command.Closure;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The restarts of a repartition change no setting of the cluster. */
@@ -42,6 +43,7 @@ class RepartitionSettingsTest {
         return cluster.node(1).settings().values();
     }
 
+    @Tag("check")
     @Test
     void protectionsThatAnApplyHasRemovedDoNotReturn() throws InterruptedException {
         cluster.nodes().forEach(node -> restart(node, protecting));

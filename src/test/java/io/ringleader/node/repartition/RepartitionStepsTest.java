@@ -15,6 +15,7 @@ import io.ringleader.ring.Ring;
 import io.ringleader.store.command.Closure;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Items survive a repartition with their cas ids, whatever happens during its steps. */
 class RepartitionStepsTest {
+    @Tag("check")
     @ParameterizedTest
     @CsvSource({"1, 1", "3, 1", "6, 1", "3, 3"})
     void itemsSurviveTwoRepartitions(int nodes, int replicas) throws InterruptedException {
@@ -86,6 +88,7 @@ class RepartitionStepsTest {
         cluster.requireHealth(8);
     }
 
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(strings = {CLOSE, DRAIN, CUT, SWITCH})
     void theMajorityFinishesWithoutADeadNode(String step) throws InterruptedException {

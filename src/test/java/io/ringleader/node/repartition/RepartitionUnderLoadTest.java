@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients write to partition 0 without a pause, and one follower gets these writes late. */
@@ -27,6 +28,7 @@ class RepartitionUnderLoadTest {
         assertThat(cluster.repartition().ring().partitions()).isEqualTo(8);
     }
 
+    @Tag("check")
     @Test
     void aFollowerThatIsFarBehindIsAnObstacle() {
         cluster.world().delayLink(SimCluster.host(leader), SimCluster.host(follower), 60_000);

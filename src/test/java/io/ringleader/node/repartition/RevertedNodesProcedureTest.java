@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,7 @@ class RevertedNodesProcedureTest {
         requireOldItemsAndNewer("kept");
     }
 
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void aRevertedHalfOrMajorityKeepsTheWritesThatAnotherNodeHas(int replicas) throws InterruptedException {
@@ -121,6 +123,7 @@ class RevertedNodesProcedureTest {
         requireOldItemsAndNewer("kept");
     }
 
+    @Tag("check")
     @Test
     void nodesThatHaveMissedARepartitionGetTheNewerData() throws InterruptedException {
         revertToBeforeARepartition();
@@ -130,6 +133,7 @@ class RevertedNodesProcedureTest {
         requireOldItemsAndNewer("kept");
     }
 
+    @Tag("check")
     @Test
     void theOldPartitionsContinueIfTheRepartitionedNodeIsLost() throws InterruptedException {
         revertToBeforeARepartition();
@@ -139,6 +143,7 @@ class RevertedNodesProcedureTest {
         requireOldItemsAndNewer(null);
     }
 
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void theLaterMembersContinueAfterARepartitionOfARevertedNode(int replicas)
@@ -178,6 +183,7 @@ class RevertedNodesProcedureTest {
         requireOldItemsAndNewer("kept");
     }
 
+    @Tag("check")
     @Test
     void ofTwoSidesTheSideOfTheLastCommandContinues() throws InterruptedException {
         revertToBeforeARepartition();

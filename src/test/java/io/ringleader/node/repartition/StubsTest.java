@@ -22,6 +22,7 @@ import io.ringleader.store.command.Closure;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -200,6 +201,7 @@ class StubsTest {
         cluster.requireService(cluster.client(1));
     }
 
+    @Tag("check")
     @Test
     void aFullCacheEvictsColdItemsThatAreStillInTheParents() throws InterruptedException {
         StockedCluster cluster = new StockedCluster(1, 1, options -> {

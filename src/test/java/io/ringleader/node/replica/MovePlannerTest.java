@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the rules of the planner in all states of small groups, and shows some examples. */
@@ -162,6 +163,7 @@ class MovePlannerTest {
         });
     }
 
+    @Tag("check")
     @Test
     void theNextVotersAreKnownReplicasOnDifferentNodes() {
         holdsInAllStates(state -> state.usableLearners().containsAll(state.added())
@@ -179,6 +181,7 @@ class MovePlannerTest {
         });
     }
 
+    @Tag("check")
     @Test
     void aStepReplacesAtMostOneVoterOrAMinority() {
         holdsInAllStates(state -> state.next().size() > state.voters().size()
@@ -187,6 +190,7 @@ class MovePlannerTest {
     }
 
     /** This is the condition under which Raft appends the joint configuration. */
+    @Tag("check")
     @Test
     void noStepWaitsForADeadVoter() {
         holdsInAllStates(state -> {
@@ -198,17 +202,20 @@ class MovePlannerTest {
         });
     }
 
+    @Tag("check")
     @Test
     void noLivingVoterLeavesWhileADeadVoterStays() {
         holdsInAllStates(state -> state.next().containsAll(state.alive())
                 || state.next().stream().allMatch(server -> state.alive().contains(server) || server >= NEW));
     }
 
+    @Tag("check")
     @Test
     void aLivingVoterOnAWantedNodeStays() {
         holdsInAllStates(state -> state.alive().stream().filter(state::isWanted).allMatch(state.next()::contains));
     }
 
+    @Tag("check")
     @Test
     void aVoterThatDiffersNeverBecomesTheOnlyLivingReplica() {
         holdsInAllStates(state -> state.alive().size() < 2
@@ -219,6 +226,7 @@ class MovePlannerTest {
                                         server -> server >= NEW || state.alive().contains(server))));
     }
 
+    @Tag("check")
     @Test
     void aGroupGivesUpLivingVotersOnlyForALearnerOrAWantedMajority() {
         holdsInAllStates(state -> state.next().containsAll(state.alive())
@@ -227,6 +235,7 @@ class MovePlannerTest {
                         > state.next().size());
     }
 
+    @Tag("check")
     @Test
     void theStepsEndWithAsManyLivingVotersOnWantedNodesAsPossible() {
         holdsInAllStates(first -> {
@@ -257,6 +266,7 @@ class MovePlannerTest {
     }
 
     /** The leader fills one learner. Then all other learners appear, and all other living voters fall silent. */
+    @Tag("check")
     @Test
     void aCopyThatHasBegunContinues() {
         holdsInAllStates(state -> !state.hasMajority()
@@ -320,6 +330,7 @@ class MovePlannerTest {
                 zones);
     }
 
+    @Tag("check")
     @Test
     void noZoneGetsTheMajorityOnTheWayBetweenTwoRings() {
         Random random = new Random(1);

@@ -8,6 +8,7 @@ import io.ringleader.node.OneThreadCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client reads all accounts of a {@link Bank} while transactions overwrite them. */
@@ -49,6 +50,7 @@ class ClusterGetsTest {
         });
     }
 
+    @Tag("check")
     @Test
     void aGetEndsEvenIfTransactionsChangeItsKeysAllTheTime() {
         for (int account = 0; account < Bank.ACCOUNTS; account++) {

@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -93,6 +94,7 @@ class ClusterQuietGetsTest {
         assertThat(version).isGreaterThan(20);
     }
 
+    @Tag("check")
     @ParameterizedTest
     @EnumSource
     void aRequestShowsWholeTransactions(Library library) {

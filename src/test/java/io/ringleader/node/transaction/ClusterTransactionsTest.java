@@ -11,6 +11,7 @@ import io.ringleader.node.OneThreadCluster;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests transactions over several partitions in a simulated cluster, with and without faults. */
@@ -48,6 +49,7 @@ class ClusterTransactionsTest {
         assertThat(client.value("a")).isNull();
     }
 
+    @Tag("check")
     @Test
     void aCoordinatorThatDiesLeavesAllOrNothing() {
         int done = 0;

@@ -7,6 +7,7 @@ import io.ringleader.node.OneThreadCluster;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,7 @@ class ContendedGetTest {
     private List<String> keys;
     private int transactions;
 
+    @Tag("check")
     @ParameterizedTest
     @CsvSource({"3, 1, 0", "3, 2, 0", "3, 3, 2", "1, 2, 2"})
     void aGetTakesAboutTwoTransactionsAtMost(int replicas, int nodeOfReader, long syncMillis) {
@@ -40,6 +42,7 @@ class ContendedGetTest {
     }
 
     /** The get also has a key that never changes, so it ends only during a pause of transactions. */
+    @Tag("check")
     @Test
     void thePausesOfAGetDoNotLengthenEachOther() {
         OneThreadCluster cluster = OneThreadCluster.running(1).withLatency();

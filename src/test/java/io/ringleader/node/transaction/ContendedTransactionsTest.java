@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,12 +68,14 @@ class ContendedTransactionsTest {
         requireTurnBesideBusyProxy(setsBoth);
     }
 
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(ints = {30, 45, 60, 80})
     void aReadOfAContendedKeyKeepsItsPlace(int linkMillis) {
         assertThat(longestMillisOfGet(a, linkMillis)).isLessThan(15L * linkMillis);
     }
 
+    @Tag("check")
     @Test
     void aGetOfAContendedKeyAndAFreeKeyKeepsItsPlace() {
         assertThat(longestMillisOfGet(a + " " + free, 80)).isLessThan(15L * 80);
@@ -106,6 +109,7 @@ class ContendedTransactionsTest {
         return proxy;
     }
 
+    @Tag("check")
     @Test
     void aReadOfAFreeKeyWaitsOnlyOneDelayIfItsRouterHasForgottenTheContendedKey() {
         SimProxy proxy = proxyBehind(1);

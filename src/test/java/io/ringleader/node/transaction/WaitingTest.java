@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -591,6 +592,7 @@ class WaitingTest {
         assertThat(wait.answerWithin(SOON_MILLIS)).isEqualTo("STORED");
     }
 
+    @Tag("check")
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void eachGatewayGetsItsTurnsEvenIfItIsFarFromTheLeader(int clientsPerProxy) {

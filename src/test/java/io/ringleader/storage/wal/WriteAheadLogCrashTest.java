@@ -39,6 +39,7 @@ class WriteAheadLogCrashTest {
     }
 
     /** A life must be long, because each start deletes the files that wait to be reused. */
+    @Tag("check")
     @Property(tries = 60)
     void afterAnyCrashALogThatReusesFilesHasAllThatWasAcknowledged(@ForAll long seed) throws IOException {
         liveAndCrash(seed, 2, 900, 1_500);

@@ -165,6 +165,7 @@ class WriteAheadLogDamageTest {
         assertFails(this::open, DamagedFileException.class, THIRD, "from another log");
     }
 
+    @Tag("check")
     @Test
     void aPowerLossDuringTheFirstStartDoesNoHarm() throws IOException {
         for (int change = 1; change <= 60; change++) {
@@ -194,6 +195,7 @@ class WriteAheadLogDamageTest {
         }
     }
 
+    @Tag("check")
     @Test
     void aBitThatFlipsWhileTheDiskIsReadNeverCutsTheLog() throws IOException {
         for (String path : disk.paths()) {

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** A node that has served its items can load them again, however clients have written them. */
 class ItemRoomPropertyTest {
@@ -29,6 +30,7 @@ class ItemRoomPropertyTest {
     }
 
     /** A start tolerates 1 / LOG_SHARE more. The order of the items decides how much stays unused at the ends of pages. */
+    @Tag("check")
     @Property(tries = 30)
     void itemsTakeNoMoreMemoryAfterASnapshot(@ForAll Way way, @ForAll long seed) throws IOException {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L);

@@ -9,6 +9,7 @@ import io.ringleader.lab.sim.fault.TimeFaults;
 import io.ringleader.node.OneThreadCluster;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the workloads whose transactions count, extend and touch. They fail by themselves if an answer or an effect is wrong. */
@@ -27,11 +28,13 @@ class UpdatesInWorkloadsTest {
         assertThat(expected).allMatch(sight -> coverage.count(sight.toString()) > 0);
     }
 
+    @Tag("check")
     @Test
     void aTransferTakesEffectOnceAndNeverOverdraws() {
         run(new Accounts(cluster, random, coverage, 0), 3_000, Sight.BANK_COUNTED, Sight.BANK_OVERDRAWN);
     }
 
+    @Tag("check")
     @Test
     void theOnlyWriterOfSomeKeysCanPredictEachAnswerAndCasId() {
         run(
@@ -42,6 +45,7 @@ class UpdatesInWorkloadsTest {
     }
 
     /** The clients hardly pause, so a transaction takes effect between the keys of a request about once a second. */
+    @Tag("check")
     @Test
     void quietGetsOfBusyClientsShowWholeTransactions() {
         WholeTransactions clients = new WholeTransactions(cluster.withLatency(), random, coverage, false);
@@ -55,6 +59,7 @@ class UpdatesInWorkloadsTest {
     }
 
     /** The time is enough for each command with each kind of exptime. */
+    @Tag("check")
     @Test
     void anItemEndsWhenItShouldWhileWallClocksJump() {
         jumpAgainAndAgain();
