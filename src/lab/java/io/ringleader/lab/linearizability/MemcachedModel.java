@@ -4,6 +4,7 @@ import io.ringleader.lab.linearizability.KeyState.Window;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 
 /**
  * One key of memcached, as Ringleader implements it: the sequential specification of the classic, meta and binary
@@ -12,7 +13,8 @@ import java.util.Set;
  * <p><b>Expiry.</b> Each item with a time to live has a deadline. The item may expire early by
  * {@link Settings#earlyNanos}, or late by {@link Settings#lateNanos}. Between these two moments, the model allows that
  * the item exists, and also that it is gone. The deadline itself is not exact either, because nobody knows exactly when
- * the command took effect.
+ * the command took effect. The item may also expire early by {@linkplain Settings#gainedNanos what the clocks of the
+ * servers have gained} since a client sent its exptime.
  *
  * <p><b>Not modelled</b>, and so not checked:
  *
@@ -38,14 +40,21 @@ public final class MemcachedModel implements Model<KeyState> {
      * @param unixNanosAtStart the Unix time of the servers when the history begins. It is needed for exptimes that are
      *     Unix times
      * @param itemMaxBytes the largest value. An append or prepend that would exceed it changes nothing
+     * @param gainedNanos returns how much the clocks of the servers have gained on the true time before a moment of the history
      */
-    public record Settings(long earlyNanos, long lateNanos, long unixNanosAtStart, int itemMaxBytes) {
+    public record Settings(
+            long earlyNanos, long lateNanos, long unixNanosAtStart, int itemMaxBytes, LongUnaryOperator gainedNanos) {
         /** Items may expire a second early or late. The history begins at the Unix epoch. Values have up to 1 MiB. */
         public static final Settings STANDARD = new Settings(1_000_000_000L, 0, 1 << 20);
 
         /** Creates settings with the same tolerance for early and late expiry. */
         public Settings(long toleranceNanos, long unixNanosAtStart, int itemMaxBytes) {
             this(toleranceNanos, toleranceNanos, unixNanosAtStart, itemMaxBytes);
+        }
+
+        /** Creates settings for clocks that neither jump nor run too fast. */
+        public Settings(long earlyNanos, long lateNanos, long unixNanosAtStart, int itemMaxBytes) {
+            this(earlyNanos, lateNanos, unixNanosAtStart, itemMaxBytes, _ -> 0);
         }
     }
 
@@ -60,8 +69,9 @@ public final class MemcachedModel implements Model<KeyState> {
 
     @Override
     public Collection<KeyState> step(KeyState state, Operation operation, long earliestNanos, long latestNanos) {
-        KeyStep step = new KeyStep(settings, operation, earliestNanos, latestNanos);
-        for (KeyState now : seen(state, earliestNanos, latestNanos)) {
+        long fastestNanos = Times.plus(latestNanos, settings.gainedNanos.applyAsLong(latestNanos));
+        KeyStep step = new KeyStep(settings, operation, earliestNanos, latestNanos, fastestNanos);
+        for (KeyState now : seen(state, earliestNanos, fastestNanos)) {
             step.execute(now, operation.command());
         }
         return step.next();
@@ -94,19 +104,19 @@ public final class MemcachedModel implements Model<KeyState> {
      * Returns the states that the operation can find. There are several if it is unknown whether the item has expired,
      * or was removed by a flush, before the operation took effect.
      */
-    private static Set<KeyState> seen(KeyState state, long earliestNanos, long latestNanos) {
+    private static Set<KeyState> seen(KeyState state, long earliestNanos, long fastestNanos) {
         Set<KeyState> seen = new LinkedHashSet<>();
         Window flush = state.flush();
         if (earliestNanos < flush.toNanos()) {
-            addExpired(seen, state, earliestNanos, latestNanos);
+            addExpired(seen, state, earliestNanos, fastestNanos);
         }
-        if (!flush.isNever() && latestNanos >= flush.fromNanos()) {
+        if (!flush.isNever() && fastestNanos >= flush.fromNanos()) {
             seen.add(state.with(null).withFlush(Window.NEVER));
         }
         return seen;
     }
 
-    private static void addExpired(Set<KeyState> seen, KeyState state, long earliestNanos, long latestNanos) {
+    private static void addExpired(Set<KeyState> seen, KeyState state, long earliestNanos, long fastestNanos) {
         if (state.item() == null) {
             seen.add(state);
             return;
@@ -115,7 +125,7 @@ public final class MemcachedModel implements Model<KeyState> {
         if (earliestNanos < expiry.toNanos()) {
             seen.add(state);
         }
-        if (!expiry.isNever() && latestNanos >= expiry.fromNanos()) {
+        if (!expiry.isNever() && fastestNanos >= expiry.fromNanos()) {
             seen.add(state.with(null));
         }
     }

@@ -17,8 +17,21 @@ public final class MachineClock implements Clock {
     /** A real clock begins again at a reboot. This clock moves ahead instead, because a note would then end locks early. */
     private static final long REBOOT_NANOS = 3_600_000 * NANOS_PER_MILLI;
 
+    /** A running node counts at most this much of each jump, see docs/guarantees.md. */
+    private static final long COUNTED_JUMP_MILLIS = 3_000;
+
     /** A jump of the monotonic clock, and the reading before the jump. */
     private record Jump(long fromNanos, long millis) {}
+
+    /** At this true time, the time of a partition may have leapt ahead by this much. */
+    private record Leap(long atNanos, long millis) {}
+
+    /** The clock has run at this rate between two true times. */
+    private record FastRun(long fromNanos, long toNanos, double rate) {
+        long gainedNanos(long untilNanos) {
+            return (long) ((Math.clamp(untilNanos, fromNanos, toNanos) - fromNanos) * (rate - 1));
+        }
+    }
 
     /** The lowest and the highest time that a wall clock has shown. */
     public record WallTimes(long lowestMillis, long highestMillis) {}
@@ -43,6 +56,8 @@ public final class MachineClock implements Clock {
     private final VirtualWorld world;
     private final List<Watch> watches = new ArrayList<>();
     private final List<Jump> jumpsSinceBoot = new ArrayList<>();
+    private final List<Leap> leaps = new ArrayList<>();
+    private final List<FastRun> fastRuns = new ArrayList<>();
     private final String machine;
     private int reboots;
     private double rate = 1;
@@ -54,13 +69,8 @@ public final class MachineClock implements Clock {
     /** The sum of all jumps of the monotonic clock, minus the time for which the machine was asleep. */
     private long aheadNanos;
 
-    /** What {@link #gainedNanos()} returned when the rate was last changed. */
-    private long gainedNanos;
-
     private boolean asleep;
     private long asleepSinceNanos;
-    /** A node counts at most 3 s of each jump, see docs/guarantees.md. This is the sum of these limits and of {@link #onStart}. */
-    long jumpedMillis;
 
     private long offsetMillis;
     private boolean frozen;
@@ -85,10 +95,20 @@ public final class MachineClock implements Clock {
 
     /** Called when a node starts. The node cannot tell the jumps since its last note from the time of its stop. */
     void onStart(long notedNanos) {
-        jumpedMillis += jumpsSinceBoot.stream()
-                .filter(jump -> jump.fromNanos >= notedNanos)
-                .mapToLong(Jump::millis)
-                .sum();
+        jumpsSinceBoot.stream().filter(jump -> jump.fromNanos >= notedNanos).forEach(jump -> leap(jump.millis));
+    }
+
+    private void leap(long millis) {
+        leaps.add(new Leap(world.elapsedNanos(), millis));
+    }
+
+    /** Returns by how much this clock may have made the time of a partition leap ahead before this true time. */
+    long leaptMillis(long beforeNanos) {
+        long millis = 0;
+        for (Leap leap : leaps) {
+            millis += leap.atNanos < beforeNanos ? leap.millis : 0;
+        }
+        return millis;
     }
 
     boolean hasJumped() {
@@ -120,15 +140,21 @@ public final class MachineClock implements Clock {
 
     /** Changes the speed of both clocks. With a rate of 2, they run twice as fast as true time from now on. */
     public void setRate(double newRate) {
-        gainedNanos = gainedNanos();
+        if (rate > 1) {
+            fastRuns.add(new FastRun(trueNanos, world.elapsedNanos(), rate));
+        }
         ownNanos = elapsedNanos();
         trueNanos = world.elapsedNanos();
         rate = newRate;
     }
 
-    /** Returns how much this clock has gained on the true time while it ran too fast. */
-    long gainedNanos() {
-        return gainedNanos + (long) ((world.elapsedNanos() - trueNanos) * Math.max(0, rate - 1));
+    /** Returns how much this clock has gained before this true time, by leaps and by running too fast. */
+    long gainedNanos(long beforeNanos) {
+        long nanos = rate > 1 ? new FastRun(trueNanos, world.elapsedNanos(), rate).gainedNanos(beforeNanos) : 0;
+        for (FastRun run : fastRuns) {
+            nanos += run.gainedNanos(beforeNanos);
+        }
+        return nanos + leaptMillis(beforeNanos) * NANOS_PER_MILLI;
     }
 
     public double rate() {
@@ -154,7 +180,7 @@ public final class MachineClock implements Clock {
     public void jumpAhead(long millis) {
         jumpsSinceBoot.add(new Jump(monotonicNanos(), millis));
         aheadNanos += millis * NANOS_PER_MILLI;
-        jumpedMillis += 3_000;
+        leap(COUNTED_JUMP_MILLIS);
     }
 
     public Watch watch() {

@@ -2,9 +2,13 @@ package io.ringleader.lab.sim.workload;
 
 import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.ClusterOptions;
+import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -12,20 +16,29 @@ import java.util.stream.Collectors;
 
 /**
  * One command of a {@link LibraryClient}, or the commands of one transaction, with the effect and the answer that the
- * client expects. A state is a map from keys to values.
+ * client expects. A state is a map from keys to items.
  *
  * @param commands are sent together. Only the answer to the last one is checked
  * @param effect changes a state as the command does
  * @param answer returns the right answer in the state before the command; null if the command has no answer
  */
-record Call(List<String> commands, Consumer<Map<String, String>> effect, Function<Map<String, String>, String> answer) {
-    /** The time to live of all items that have one. No run is that long. */
+record Call(List<String> commands, Consumer<Map<String, Item>> effect, Function<Map<String, Item>, String> answer) {
+    /** The time to live of all items that have one. No run is that long, but a clock may jump further. */
     static final int SECONDS = 3_600;
 
     /** The key that all clients write, and that none of them reads. */
     private static final String SHARED = "shared";
 
     private static final String TOO_LARGE = "SERVER_ERROR object too large for cache";
+
+    /** @param endMillis the {@link SimCluster#fastestMillis} from which the item may be gone */
+    record Item(String value, long endMillis) {
+        static final long NEVER = Long.MAX_VALUE;
+
+        boolean mayHaveExpired(long fastestMillis) {
+            return fastestMillis >= endMillis;
+        }
+    }
 
     enum Kind {
         SET,
@@ -47,15 +60,24 @@ record Call(List<String> commands, Consumer<Map<String, String>> effect, Functio
      *
      * @param word a value that no other command has
      * @param quiet whether to send the command with {@code noreply}, if it has such a form
+     * @param fastestMillis the present {@link SimCluster#fastestMillis}
      */
-    static Call draw(Kind kind, List<String> keys, String word, boolean quiet, ClusterOptions options) {
+    static Call draw(
+            Kind kind, List<String> keys, String word, boolean quiet, ClusterOptions options, long fastestMillis) {
         String key = keys.get(0);
         String other = keys.get(1);
-        Consumer<Map<String, String>> set = state -> state.put(key, word);
-        Consumer<Map<String, String>> setBoth = set.andThen(state -> state.put(other, word));
+        long endMillis = fastestMillis + SECONDS * 1_000L;
+        Item expiring = new Item(word, endMillis);
+        Consumer<Map<String, Item>> set = state -> state.put(key, expiring);
+        Consumer<Map<String, Item>> setBoth = set.andThen(state -> state.put(other, expiring));
         String setsOfBoth = TextClient.set(key, SECONDS, word) + "\r\n" + TextClient.set(other, SECONDS, word) + "\r\n";
         return switch (kind) {
-            case SET -> of(TextClient.set(key, 0, word), quiet, set, state -> "STORED");
+            case SET ->
+                of(
+                        TextClient.set(key, 0, word),
+                        quiet,
+                        state -> state.put(key, new Item(word, Item.NEVER)),
+                        state -> "STORED");
             case SET_TO_EXPIRE -> of(TextClient.set(key, SECONDS, word), quiet, set, state -> "STORED");
             case SET_TOO_LARGE -> {
                 boolean removes = options.settings.get(Schema.REFUSED_SET_REMOVES);
@@ -66,21 +88,18 @@ record Call(List<String> commands, Consumer<Map<String, String>> effect, Functio
                 of(
                         TextClient.store("add", key, SECONDS, word),
                         quiet,
-                        state -> state.putIfAbsent(key, word),
+                        state -> state.putIfAbsent(key, expiring),
                         by(key, "NOT_STORED", "STORED"));
-            case APPEND -> {
-                Predicate<Map<String, String>> fits =
-                        state -> state.containsKey(key) && (state.get(key) + word).length() <= options.itemMaxBytes;
-                yield of(
-                        TextClient.store("append", key, 0, word),
-                        quiet,
-                        state -> state.computeIfPresent(key, (any, old) -> fits.test(state) ? old + word : old),
-                        state -> fits.test(state) ? "STORED" : "NOT_STORED");
-            }
+            case APPEND -> append(key, word, quiet, options.itemMaxBytes);
             case DELETE -> of("delete " + key, quiet, state -> state.remove(key), by(key, "DELETED", "NOT_FOUND"));
-            case TOUCH -> of("touch " + key + " " + SECONDS, quiet, state -> {}, by(key, "TOUCHED", "NOT_FOUND"));
+            case TOUCH ->
+                of(
+                        "touch " + key + " " + SECONDS,
+                        quiet,
+                        touch(List.of(key), endMillis),
+                        by(key, "TOUCHED", "NOT_FOUND"));
             case GET -> read("get", keys);
-            case GET_AND_TOUCH -> read("gat " + SECONDS, keys.subList(0, 2));
+            case GET_AND_TOUCH -> read("gat " + SECONDS, keys.subList(0, 2), touch(keys.subList(0, 2), endMillis));
             case META_SET ->
                 new Call(
                         List.of("ms " + key + " " + word.length() + " T" + SECONDS + "\r\n" + word),
@@ -101,16 +120,53 @@ record Call(List<String> commands, Consumer<Map<String, String>> effect, Functio
         };
     }
 
+    private static Call append(String key, String word, boolean quiet, long itemMaxBytes) {
+        Predicate<Map<String, Item>> fits =
+                state -> state.containsKey(key) && (state.get(key).value + word).length() <= itemMaxBytes;
+        return of(
+                TextClient.store("append", key, 0, word),
+                quiet,
+                state -> state.computeIfPresent(
+                        key, (_, old) -> fits.test(state) ? new Item(old.value + word, old.endMillis) : old),
+                state -> fits.test(state) ? "STORED" : "NOT_STORED");
+    }
+
+    private static Consumer<Map<String, Item>> touch(List<String> keys, long endMillis) {
+        return state -> keys.forEach(key -> state.computeIfPresent(key, (_, old) -> new Item(old.value, endMillis)));
+    }
+
     static Call read(String verb, List<String> keys) {
+        return read(verb, keys, _ -> {});
+    }
+
+    private static Call read(String verb, List<String> keys, Consumer<Map<String, Item>> effect) {
         return new Call(
                 List.of(verb + " " + String.join(" ", keys)),
-                state -> {},
+                effect,
                 state -> keys.stream()
                                 .filter(state::containsKey)
                                 .map(key -> "VALUE " + key + " 0 "
-                                        + state.get(key).length() + "\r\n" + state.get(key) + "\r\n")
+                                        + state.get(key).value.length() + "\r\n" + state.get(key).value + "\r\n")
                                 .collect(Collectors.joining())
                         + "END");
+    }
+
+    /** Returns the state, and each state that lacks some of the items that may have expired by this time. */
+    static Set<Map<String, Item>> afterExpiry(Map<String, Item> state, long fastestMillis) {
+        Set<Map<String, Item>> states = new HashSet<>(List.of(new HashMap<>(state)));
+        state.forEach((key, item) -> {
+            if (item.mayHaveExpired(fastestMillis)) {
+                Map<String, Item> without = new HashMap<>(state);
+                without.remove(key);
+                states.addAll(afterExpiry(without, fastestMillis));
+            }
+        });
+        return states;
+    }
+
+    /** Returns whether this answer is right in the state, or after the expiry of some of its items. */
+    boolean mayAnswer(String given, Map<String, Item> state, long fastestMillis) {
+        return afterExpiry(state, fastestMillis).stream().map(answer).anyMatch(given::equals);
     }
 
     /** Returns this call for a full memory with {@code refused_set_removes}, where a set removes its item. */
@@ -120,15 +176,15 @@ record Call(List<String> commands, Consumer<Map<String, String>> effect, Functio
         return new Call(commands, state -> state.remove(isSet ? words[1] : ""), answer);
     }
 
-    private static Function<Map<String, String>, String> by(String key, String ifThere, String ifMissing) {
+    private static Function<Map<String, Item>, String> by(String key, String ifThere, String ifMissing) {
         return state -> state.containsKey(key) ? ifThere : ifMissing;
     }
 
     private static Call of(
             String command,
             boolean quiet,
-            Consumer<Map<String, String>> effect,
-            Function<Map<String, String>, String> answer) {
+            Consumer<Map<String, Item>> effect,
+            Function<Map<String, Item>, String> answer) {
         return new Call(List.of(quiet ? TextClient.noreply(command) : command), effect, quiet ? null : answer);
     }
 

@@ -54,10 +54,11 @@ final class Judgement {
 
     void judge(History history, List<Key> keys) {
         MemcachedModel.Settings settings = new MemcachedModel.Settings(
-                Math.max(mix.earlyMillis(), cluster.jumpedMillis() + cluster.gainedMillis()) * Clock.NANOS_PER_MILLI,
+                0,
                 LATE_MILLIS * Clock.NANOS_PER_MILLI,
                 MachineClock.WALL_ORIGIN_MILLIS * Clock.NANOS_PER_MILLI,
-                mix.itemMaxBytes());
+                mix.itemMaxBytes(),
+                cluster::gainedNanos);
         verdict = new Checker(new MemcachedModel(settings), LIMITS).check(history);
         for (KeyVerdict key : verdict.keys()) {
             coverage.saw(MixedWorkload.KEYS_JUDGED);

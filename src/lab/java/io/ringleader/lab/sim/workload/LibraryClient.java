@@ -5,6 +5,7 @@ import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.Proxies;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.workload.Call.Item;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,10 +44,8 @@ final class LibraryClient {
     private final boolean isHasty;
 
     private List<String> keys;
-    /** What {@link #fastestMillis} was when the client took its keys. */
-    private long keysMillis;
-    /** The values of the keys after all commands whose outcome is known. */
-    private final Map<String, String> state = new HashMap<>();
+    /** The items of the keys after all commands whose outcome is known. */
+    private final Map<String, Item> state = new HashMap<>();
     /** The commands whose outcome is not known, in the order in which the client has sent them. */
     private final ArrayDeque<Call> open = new ArrayDeque<>();
 
@@ -71,22 +70,8 @@ final class LibraryClient {
         this.plan = plan;
         values = plan.values;
         random = cluster.world().random();
-        takeNewKeys();
-        node = cluster.anyServer(random);
-    }
-
-    private void takeNewKeys() {
         keys = values.newKeys(KEYS);
-        keysMillis = fastestMillis();
-    }
-
-    /** A restart may count a long jump of a clock in full (docs/guarantees.md). */
-    private long fastestMillis() {
-        return cluster.nowMillis() + cluster.jumpedMillis();
-    }
-
-    private boolean mayHaveExpired() {
-        return fastestMillis() - keysMillis >= Call.SECONDS * 1_000L;
+        node = cluster.anyServer(random);
     }
 
     List<String> keys() {
@@ -109,7 +94,13 @@ final class LibraryClient {
             // The answer to such a command says nothing about an earlier command without an answer.
             boolean mustBeQuiet = quiet && MAY_OVERTAKE.contains(kind);
             boolean wanted = mustBeQuiet || random.nextDouble() < plan.quietShare;
-            Call call = Call.draw(kind, Draws.some(random, keys, KEYS), values.newWord(), wanted, cluster.options());
+            Call call = Call.draw(
+                    kind,
+                    Draws.some(random, keys, KEYS),
+                    values.newWord(),
+                    wanted,
+                    cluster.options(),
+                    cluster.fastestMillis());
             pipeline.add(call);
             quiet = call.answer() == null;
         }
@@ -171,7 +162,7 @@ final class LibraryClient {
         if (used != connection || isRecovering) {
             return;
         }
-        if (open.peek() != call && mayHaveExpired()) {
+        if (mayHideExpiry(call)) {
             abandon("a command without an answer may have met an expired item");
             return;
         }
@@ -196,7 +187,7 @@ final class LibraryClient {
             abandon("a write with noreply may have found no memory");
         } else if (isLast) {
             String right = open.peek().answer().apply(state);
-            if (!answer.equals(right) && mayHaveExpired()) {
+            if (!answer.equals(right) && open.peek().mayAnswer(answer, state, cluster.fastestMillis())) {
                 abandon("its items may have expired");
                 return;
             } else if (!answer.equals(right)) {
@@ -209,6 +200,21 @@ final class LibraryClient {
             activeMillis = cluster.nowMillis();
             awaitAnswer(used);
         }
+    }
+
+    /** Returns whether a command without an answer comes before this call, and may have met an item that has expired. */
+    private boolean mayHideExpiry(Call call) {
+        Map<String, Item> before = new HashMap<>(state);
+        for (Call silent : open) {
+            if (silent == call) {
+                return false;
+            }
+            if (before.values().stream().anyMatch(item -> item.mayHaveExpired(cluster.fastestMillis()))) {
+                return true;
+            }
+            silent.effect().accept(before);
+        }
+        return false;
     }
 
     // ---- after a failure
@@ -249,7 +255,7 @@ final class LibraryClient {
                     plan.overwritten.add(new OwnKeys.Overwritten(
                             abandoned, word, abandonedNode, isUnread, activeMillis, cluster.nowMillis()));
                 }
-                takeNewKeys();
+                keys = values.newKeys(KEYS);
                 state.clear();
                 open.clear();
                 isRecovering = false;
@@ -269,36 +275,32 @@ final class LibraryClient {
 
     /** Requires that some of the open commands, in their order, explain the value of the key in this answer. */
     private void requirePossible(String key, String answer) {
-        Set<Map<String, String>> states = new HashSet<>(List.of(new HashMap<>(state)));
-        addExpired(states, key);
+        Set<Map<String, Item>> states = new HashSet<>(List.of(new HashMap<>(state)));
+        addExpired(states);
         for (Call call : open) {
-            List<Map<String, String>> earlier = List.copyOf(states);
+            List<Map<String, Item>> earlier = List.copyOf(states);
             if (call == acknowledged) {
                 states.clear();
             }
-            for (Map<String, String> before : earlier) {
-                Map<String, String> after = new HashMap<>(before);
+            for (Map<String, Item> before : earlier) {
+                Map<String, Item> after = new HashMap<>(before);
                 call.effect().accept(after);
                 states.add(after);
             }
-            addExpired(states, key);
+            addExpired(states);
         }
         Matcher found = Pattern.compile("VALUE " + key + " 0 \\d+\r\n(.*)").matcher(answer);
         String value = found.find() ? found.group(1) : null;
-        if (states.stream().noneMatch(each -> Objects.equals(each.get(key), value))) {
+        if (states.stream()
+                .noneMatch(each ->
+                        Objects.equals(each.containsKey(key) ? each.get(key).value() : null, value))) {
             throw cluster.failure("A key has an impossible value: " + key + " was " + state.get(key) + ", and is "
                     + value + " after perhaps " + open);
         }
     }
 
-    /** Adds each state without the key, if the key may have expired. */
-    private void addExpired(Set<Map<String, String>> states, String key) {
-        if (mayHaveExpired()) {
-            for (Map<String, String> before : List.copyOf(states)) {
-                Map<String, String> after = new HashMap<>(before);
-                after.remove(key);
-                states.add(after);
-            }
-        }
+    private void addExpired(Set<Map<String, Item>> states) {
+        long fastestMillis = cluster.fastestMillis();
+        List.copyOf(states).forEach(each -> states.addAll(Call.afterExpiry(each, fastestMillis)));
     }
 }

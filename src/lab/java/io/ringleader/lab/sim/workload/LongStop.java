@@ -46,7 +46,7 @@ public final class LongStop {
     public void run(IntConsumer start) {
         String code = cluster.keyOf(partition, 7_001);
         String lock = cluster.keyOf(partition, 7_002);
-        long beganMillis = fastestMillis();
+        long beganMillis = cluster.fastestMillis();
         ask(TextClient.set(lock, LOCK_SECONDS, "x"));
         cluster.awaitEqualReplicas();
         boolean mustCount = storeAndStopAll(code);
@@ -71,7 +71,7 @@ public final class LongStop {
     /** The replicas may disagree about the time now, and any replica may answer the read of a transaction. */
     private void requireNewLock(String key) {
         TextClient client = cluster.reader(cluster.anyNode(random));
-        long beganMillis = fastestMillis();
+        long beganMillis = cluster.fastestMillis();
         Stream.of("begin", TextClient.store("add", key, LOCK_SECONDS, "x"), "commit")
                 .forEach(client::ask);
         client.close();
@@ -81,16 +81,11 @@ public final class LongStop {
     /** The lock may be missing, because the memory may be full, or a flush may be planned. */
     private void requireNoEarlyEnd(String lock, long beganMillis) {
         String left = ask("mg " + lock + " t");
-        long leastSeconds = LOCK_SECONDS - (fastestMillis() - beganMillis) / 1_000 - 1;
+        long leastSeconds = LOCK_SECONDS - (cluster.fastestMillis() - beganMillis) / 1_000 - 1;
         if (left.startsWith("HD t") && Long.parseLong(left.substring("HD t".length())) < leastSeconds) {
             throw cluster.failure("A lock ends early after a stop: " + left + ", but " + leastSeconds + " s are left");
         }
         ask("delete " + lock);
-    }
-
-    /** The true time, plus all that the monotonic clocks may have added. */
-    private long fastestMillis() {
-        return cluster.nowMillis() + cluster.gainedMillis() + cluster.jumpedMillis();
     }
 
     /**

@@ -13,7 +13,6 @@ package io.ringleader.lab.sim.workload;
  * @param flushes how many {@code flush_all} commands the clients may send in the whole run
  * @param plansFlushes whether some flushes are set to take effect some seconds later
  * @param flushSpanMillis the time from the beginning of the run within which the clients begin all flushes
- * @param earlyMillis by how much an item may expire too early, see {@link MixedWorkload}; 0 if no item may do so
  * @param usesUnixTimes whether clients also give expiry times as Unix times. A node converts these by its wall clock,
  *     so the wall clocks must be right
  */
@@ -28,6 +27,4 @@ public record Mix(
         int flushes,
         boolean plansFlushes,
         int flushSpanMillis,
-
-        long earlyMillis,
         boolean usesUnixTimes) {}

@@ -16,9 +16,8 @@ import java.util.Random;
  * every node. Then the whole history must be linearizable. This means that each acknowledged write took effect once,
  * and that every later read has seen it.
  *
- * <p><b>Early expiry.</b> A wrong wall clock never makes an item expire early. But while there are faults, all clocks
- * of a machine may run too fast or jump, even the monotonic clock. Then an item may expire early by up to
- * {@link Mix#earlyMillis}, or by what the clocks have gained, if that is more.
+ * <p><b>Early expiry.</b> While there are faults, all clocks of a machine may run too fast or jump, even the monotonic
+ * clock. An item may expire early only by {@linkplain SimCluster#gainedNanos what the clocks have gained} during its life.
  */
 public final class MixedWorkload implements Clients {
     /** The name under which {@link Coverage} counts the keys whose histories were checked. */

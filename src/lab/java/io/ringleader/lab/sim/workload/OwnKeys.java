@@ -51,13 +51,12 @@ final class OwnKeys extends PausingClients<SimCluster> {
     private final Coverage coverage;
     private final List<LibraryClient> owners = new ArrayList<>();
 
-    /** @param earlyMillis by how much items may expire too early */
-    OwnKeys(Scene scene, Random random, Coverage coverage, long earlyMillis, LongPredicate hasRefusedWritesSince) {
+    OwnKeys(Scene scene, Random random, Coverage coverage, LongPredicate hasRefusedWritesSince) {
         super(scene.cluster(), random, pick(random, 2, 2, 10) + HASTY_CLIENTS);
         this.hasRefusedWritesSince = hasRefusedWritesSince;
         this.scene = scene;
         this.coverage = coverage;
-        values = new Values(cluster, earlyMillis == 0);
+        values = new Values(cluster);
         List<Call.Kind> all = List.of(Call.Kind.values());
         kinds = new ArrayList<>(Draws.some(random, all, pick(random, 1, 2, 3, 5, all.size())));
         kinds.add(Call.Kind.SET);

@@ -2,6 +2,7 @@ package io.ringleader.lab.sim.workload;
 
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.loop.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,17 +28,14 @@ final class Values {
     private static final long PATIENCE_MILLIS = 500;
 
     private final SimCluster cluster;
-    private final boolean checksTimes;
     /** By key and value: the cas id. */
     private final Map<String, String> casIds = new HashMap<>();
 
     private int keys;
     private int words;
 
-    /** @param checksTimes false if clocks may run too fast */
-    Values(SimCluster cluster, boolean checksTimes) {
+    Values(SimCluster cluster) {
         this.cluster = cluster;
-        this.checksTimes = checksTimes;
     }
 
     List<String> newKeys(int count) {
@@ -77,9 +75,11 @@ final class Values {
             throw cluster.failure("A command has taken effect twice: " + what);
         }
         long seconds = Long.parseLong(item.group(2));
-        long ageMillis = cluster.nowMillis() - Long.parseLong(item.group(4));
+        long sentMillis = Long.parseLong(item.group(4));
+        long gainedMillis = cluster.gainedNanos(sentMillis * Clock.NANOS_PER_MILLI) / Clock.NANOS_PER_MILLI;
+        long ageMillis = cluster.fastestMillis() - (sentMillis + gainedMillis);
         // The node rounds the remaining time to whole seconds.
-        if (checksTimes && seconds >= 0 && (Call.SECONDS - seconds - 1) * MILLIS_PER_SECOND > ageMillis) {
+        if (seconds >= 0 && (Call.SECONDS - seconds - 1) * MILLIS_PER_SECOND > ageMillis) {
             throw cluster.failure("An item will expire early: " + what + " was to live for " + Call.SECONDS
                     + " s. After " + ageMillis + " ms, node " + node + " gives it only " + seconds + " s more");
         }

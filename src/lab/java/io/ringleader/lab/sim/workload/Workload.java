@@ -88,8 +88,7 @@ public enum Workload {
                             all.add(new NeighbourPipelines(cluster, random));
                             yield new OrderedWrites(cluster, random, coverage);
                         }
-                        case OWN_KEYS ->
-                            new OwnKeys(scene, random, coverage, mix.earlyMillis(), answers::hasRefusedWritesSince);
+                        case OWN_KEYS -> new OwnKeys(scene, random, coverage, answers::hasRefusedWritesSince);
                     });
         }
         if (kinds.contains(LOCKS)) {
