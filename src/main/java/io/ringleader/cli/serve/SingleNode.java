@@ -97,7 +97,8 @@ final class SingleNode {
     @Option(
             names = "--no-trash",
             description =
-                    "Keep nothing on disk of what flush_all removes. Without it, the node keeps the items for a day.")
+                    "Keep no copy of what flush_all removes (otherwise for a day). Removed values still stay in the log"
+                            + " and the snapshots for a while.")
     private boolean noTrash;
 
     @Option(
