@@ -16,8 +16,9 @@ final class ArgumentHints {
 
     private static final Pattern SECRET_OPTION = Pattern.compile("(?i)^--?[\\w-]*(pass|secret)");
 
-    /** Finds {@code user:password@host} or {@code --auth-file user:password} in a message. */
-    private static final Pattern LOGIN = Pattern.compile(":\\S+@|--auth-file\\W+\\w[^\\s':]*:\\S");
+    /** Finds {@code user:password@host}, {@code host:port:user:password} or {@code --auth-file user:password} in a message. */
+    private static final Pattern LOGIN =
+            Pattern.compile(":\\S+@|[\\s'=,](\\[\\S+]|[\\w.-]+):\\d+:[^\\s:]+:\\S|--auth-file\\W+\\w[^\\s':]*:\\S");
 
     private ArgumentHints() {}
 

@@ -159,6 +159,19 @@ class MainTest extends CommandHarness {
                 "status --password=hunter2",
                 "status --node ann:hunter2@localhost:1",
                 "keys --node ann:hunter2@localhost:1",
+                "status --node localhost:1:ann:hunter2",
+                "status --node localhost:1:hunter2:1",
+                "status localhost:1:ann:hunter2",
+                "keys --node [::1]:1:ann:hunter2",
+                "keys --node localhost:1 [::1]:1:ann:hunter2",
+                "bench --servers localhost:1:ann:hunter2",
+                "serve -l localhost:1:ann:hunter2",
+                "serve -l ann:hunter2@localhost",
+                "serve --node=localhost:1:ann:hunter2",
+                "proxy --servers localhost:1,localhost:2:ann:a,hunter2",
+                "proxy --servers ann:hunter2,a@localhost:1",
+                "proxy --servers localhost:1 --listen localhost:2:ann:hunter2",
+                "proxy --servers localhost:1 --http localhost:2:ann:hunter2",
                 "keys --auth-file ann:hunter2",
                 "status --auth-file=ann:hunter2",
                 "proxy --servers memcached://ann:hunter2@localhost:1",
@@ -173,6 +186,12 @@ class MainTest extends CommandHarness {
     void aKeyWithAMailAddressDoesNotHideAnotherMistake() {
         assertThat(run("where", "mail:ann@example.org", "--jsno")).isEqualTo(2);
         assertThat(err.toString()).contains("--jsno");
+    }
+
+    @Test
+    void anIpv6AddressDoesNotHideAnotherMistake() {
+        assertThat(run("--node", "[0:0:0:0:0:0:0:1]:1", "status")).isEqualTo(2);
+        assertThat(err.toString()).contains("Options come after the command.");
     }
 
     @Test

@@ -54,4 +54,25 @@ class HostPortTest {
         assertThat(address.isLoopback()).isEqualTo(loopback);
         assertThat(address.isWildcard()).isEqualTo(wildcard);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "db:11211:ann:apple, db:11211:...",
+        "[::1]:11211:ann:apple, [::1]:11211:...",
+        "db:11211:ann:app@le, db:11211:...",
+        "tcp://db:11211:ann:apple, tcp://db:11211:...",
+        "db:ann:apple, db:...",
+        "db:11211?password=apple, db:...",
+        "ann:apple:db:11211, ann:...",
+        "memcached://ann:app@le@db:11211, ...@db:11211"
+    })
+    void aMessageLeavesOutWhatMayBeAPassword(String text, String shown) {
+        assertThat(HostPort.withoutLogin(text)).isEqualTo(shown);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "db", "db:", "my db:11211", "[::1]", "tcp://db:11211", "unix:/run/db", "/tmp/dump.txt"})
+    void aMessageShowsAnAddressThatCannotHaveAPassword(String text) {
+        assertThat(HostPort.withoutLogin(text)).isEqualTo(text);
+    }
 }

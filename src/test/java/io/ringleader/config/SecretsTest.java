@@ -43,6 +43,7 @@ class SecretsTest {
                 "peer_secrets = \"%s\"",
                 "previous_peer_secret = %s",
                 "ann:%s",
+                "[[node]]\npeer = \"a:1:ann:%s\"",
                 "auth_file = \"ann:%s\"",
                 "auth_file = \"ann:$a%s\"",
                 "auth_file = \"ann:\\u0000%s\"",

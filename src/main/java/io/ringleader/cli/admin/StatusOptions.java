@@ -60,7 +60,6 @@ final class StatusOptions {
         }
         if (file == null) {
             List<NodeTarget> targets = addresses.stream()
-                    .map(HostPort::withoutLogin)
                     .map(address -> new NodeTarget(0, address, parse(address)))
                     .toList();
             return new StatusQuestion("", targets, Optional.empty(), Optional.empty(), 0, timeoutMillis);
@@ -76,13 +75,10 @@ final class StatusOptions {
     }
 
     private InetSocketAddress parse(String address) {
-        int colon = address.lastIndexOf(':');
         try {
-            return new HostPort(
-                            address.substring(0, Math.max(0, colon)), Integer.parseInt(address.substring(colon + 1)))
-                    .toDial();
+            return HostPort.of(address).toDial();
         } catch (IllegalArgumentException e) {
-            throw wrong("\"" + address + "\" is no address like 127.0.0.1:11211.");
+            throw wrong("--node: " + e.getMessage());
         }
     }
 
