@@ -6,7 +6,7 @@
 
   <groupId>io.ringleader</groupId>
   <artifactId>ringleader</artifactId>
-  <version>1.3.0</version>
+  <version>1.4.0</version>
   <packaging>jar</packaging>
 
   <name>Ringleader</name>

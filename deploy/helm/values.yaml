@@ -2,7 +2,7 @@
 
 nodes: 3 # 3 to 64. In three zones, only a multiple of three adds memory
 partitions: 16 # choose 64 if the cluster may grow beyond six nodes
-allowOutage: false # lets you multiply the partitions, or switch settings.cluster.partition_keys on. Clients without a sidecar of 1.3.0 or later lose their connections
+allowOutage: false # lets you multiply the partitions, or switch settings.cluster.partition_keys on. Clients without a sidecar lose their connections
 order: connection # for nodes and sidecars. With "key", pipelines are faster, but keep only the order for each key; see docs/guarantees.md
 
 # The tables of docs/configuration.md. The chart writes the name, the secret, the version of the ring and the nodes.

@@ -115,7 +115,7 @@ spec:
                   matchLabels: { app: ringleader }
       containers:
         - name: ringleader
-          image: ringleader:1.3.0
+          image: ringleader:1.4.0
           command: ["/bin/sh", "-c"]
           # ringleader-0 is node 1
           args: ["exec ringleader serve --config /etc/ringleader/cluster.toml --node $((${HOSTNAME##*-} + 1))"]

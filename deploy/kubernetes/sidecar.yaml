@@ -21,7 +21,7 @@ spec:
           image: shop:1 # your application
       initContainers:
         - name: proxy
-          image: ringleader:1.3.0
+          image: ringleader:1.4.0
           restartPolicy: Always # a sidecar: it starts before the application, and stops after it
           args: ["proxy", "--cluster", "NAME ME", "--servers", "ringleader-0.ringleader,ringleader-1.ringleader,ringleader-2.ringleader", "--http", "[::]:15211"]
           ports:

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the linters and checks docs/play.html, while the other processor builds the jars of these earlier commits. The tests then
 # use the classes that the linter has compiled.
-#   src/lab/bin/prepare.sh 08f26fa0 91191aaa
+#   src/lab/bin/prepare.sh 10d76508 04735056
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 

@@ -3,8 +3,10 @@
 #   COMMIT.zip                the data directory of a single node with snapshots and a log, and a backup
 #   COMMIT/cluster.zip        the data directories of three nodes
 #   COMMIT/repartitioned.zip  the same three nodes after a repartition that has switched partition keys on
+#   COMMIT/unfinished.zip     the same three nodes in a repartition that has stopped before its switch
 #   COMMIT/cache.zip          the data directory of a single node that has evicted items and reused files of its log, and a backup
 #   COMMIT/trash.zip          the data directory of a single node with applied settings and a flush in its trash, and its stale file
+# It needs openssl.
 #   make release-files
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
@@ -103,6 +105,23 @@ port=27601 say "append ringleader:transaction 0 0 $(printf '%b' "$transaction" |
 kill -KILL "${nodes[@]}"
 wait "${nodes[@]}" 2>/dev/null || true
 archive --create --no-manifest --file "$releases/$commit/repartitioned.zip" -C "$cluster" .
+
+# The first cluster gets the steps of "ringleader repartition", except for the switch.
+rm -r "$cluster"/node?
+(cd "$cluster" && archive --extract --file "$releases/$commit/cluster.zip")
+start_cluster
+cluster_id=$((16#$(port=27601 say "stats settings\r\n" | sed -n 's/^STAT cluster_id \(.*\)\r/\1/p')))
+order() { # NODE STEP OPERAND: repeats the step until the node has done it, and prints the first number of the answer
+    local text="$2 $cluster_id 1 8 false $3" proof
+    proof=$(printf 'earlier\0%s' "$text" | openssl dgst -sha256 -hmac 'repartition ' -r)
+    until port=2760$1 say "repartition $text ${proof%% *}\r\n" | grep ^OK; do sleep 0.2; done | tr -d '\r' | awk '{ print $2 }'
+}
+order 1 close "$(order 1 check 0)"
+last_cas=$(for id in 1 2 3; do order $id drain 0; done | sort -n | tail -n 1)
+for id in 1 2 3; do order $id cut "$last_cas"; done
+kill -KILL "${nodes[@]}"
+wait "${nodes[@]}" 2>/dev/null || true
+archive --create --no-manifest --file "$releases/$commit/unfinished.zip" -C "$cluster" .
 
 # A node gets many more cached items than its memory holds. It continues until a segment of its log reuses the
 # file of an earlier segment, and so has old records behind its end. EarlierReleasesTest checks that the archive has all this.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes the jar of an earlier commit from the git history, unless it is there already, and prints its path.
-#   src/lab/bin/release-jar.sh 08f26fa0
+#   src/lab/bin/release-jar.sh 10d76508
 # If the history does not have the commit, it says so on standard error and ends with 3.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."

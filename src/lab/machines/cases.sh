@@ -82,7 +82,7 @@ case_journal() {
         on 2 'journalctl -u ringleader -p warning -o cat' | grep WARN && ! has_logged 2 '^<[34]>'
 }
 
-# The node and the proxy keep their processes. This case needs "upgrade", because a proxy before release 1.3.0 exits.
+# The node and the proxy keep their processes.
 case_repartition() {
     local pids
     pids=$(pids_on 1) && on 2 "ringleader repartition --config $FILE --partitions 32 --yes" &&

@@ -77,6 +77,10 @@ public sealed interface RecoveryOrder {
         byte[] proof = HexFormat.of().parseHex(words.get(order.size()));
         OrderProof.require(proof, "recover", String.join(" ", order).getBytes(UTF_8), clusterName, secrets);
         RecoveryId id = RecoveryId.parse(order.get(1));
+        if (!id.hasTiebreaker()) {
+            throw new IllegalArgumentException(
+                    "this \"ringleader recover\" is of a release that is too old. Use the release of the nodes");
+        }
         long[] numbers = order.stream().skip(2).mapToLong(Long::parseLong).toArray();
         return switch (order.get(0)) {
             case "prepare" -> new Prepare(id, numbers.length > 0 ? numbers[0] : 0, false);

@@ -27,8 +27,7 @@ class RestoreCommandTest extends CommandHarness {
             writer.end();
         }
         try (ScriptedServer node = new ScriptedServer(ReportDraft.completing(request -> switch (request) {
-            case "stats settings" ->
-                "STAT cluster_version 15\r\nSTAT cluster_name " + clusterOfNode + "\r\nSTAT node_id 1\r\nEND";
+            case "stats settings" -> "STAT cluster_name " + clusterOfNode + "\r\nSTAT node_id 1\r\nEND";
             case "stats" -> "STAT curr_items 7\r\nEND";
             default -> "END";
         }))) {

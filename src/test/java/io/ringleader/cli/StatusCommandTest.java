@@ -25,7 +25,7 @@ class StatusCommandTest extends CommandHarness {
 
     private UnaryOperator<String> node(int id) {
         return ReportDraft.completing(request -> switch (request) {
-            case "stats settings" -> "STAT cluster_version 15\r\nSTAT node_id " + id + "\r\nSTAT partitions 1\r\nEND";
+            case "stats settings" -> "STAT node_id " + id + "\r\nSTAT partitions 1\r\nEND";
             case "stats ring" -> "STAT record " + Base64.getEncoder().encodeToString(ring) + "\r\nEND";
             default -> "END";
         });

@@ -51,7 +51,7 @@ class WhereCommandTest extends CommandHarness {
             return null;
         }
         return switch (request) {
-            case "stats settings" -> "STAT cluster_version 15\r\nSTAT node_id 1\r\nEND";
+            case "stats settings" -> "STAT node_id 1\r\nEND";
             case "stats ring" -> "STAT record " + Base64.getEncoder().encodeToString(ring.encode()) + "\r\nEND";
             case "stats raft" ->
                 leaderlessRounds.getAndDecrement() > 0

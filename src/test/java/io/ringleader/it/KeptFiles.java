@@ -20,7 +20,13 @@ public final class KeptFiles {
      * Has two data directories of a single node that went from two to four partitions, with 100 items. The node of {@code data}
      * was killed while it had only stubs. The node of {@code flushed} has put its stubs into the trash after a {@code flush_all}.
      */
-    static final Path STUBS = RELEASES.resolve("1.3.0/stubs.zip");
+    static final Path STUBS = RELEASES.resolve("10d76508/stubs.zip");
+
+    /** Has the {@link #cluster} of release 1.2.0, whose partitions are closed for a repartition to eight partitions. */
+    static final Path CLOSED = RELEASES.resolve("04735056/closed.zip");
+
+    /** Has the cluster of {@link #CLOSED} a little later: node 1 has switched, and node 2 has cut its replicas. */
+    static final Path SWITCHING = RELEASES.resolve("04735056/switching.zip");
 
     private KeptFiles() {}
 
@@ -38,6 +44,14 @@ public final class KeptFiles {
      */
     static Path repartitioned(String commit) {
         return RELEASES.resolve(commit).resolve("repartitioned.zip");
+    }
+
+    /**
+     * Returns an archive of the {@link #cluster} in a repartition to eight partitions. All nodes have cut their replicas, but no
+     * node has switched. Releases before 1.3.0 have none.
+     */
+    static Path unfinished(String commit) {
+        return RELEASES.resolve(commit).resolve("unfinished.zip");
     }
 
     /**

@@ -139,6 +139,10 @@ class KeptEntriesTest {
         COMMANDS.put(
                 "tr-prepare-updates",
                 out -> TransactionCommands.prepare(out, id(1), 1, 2_000, TWO_PARTICIPANTS, 600, updates));
+
+        general("tr-forget-former-waiters", out -> TransactionCommands.forgetFormerWaiters(out, id(2)));
+        general("tr-hold-writes", out -> TransactionCommands.hold(out, TransactionCommands.holderOfWrites(77), 2_000));
+        item("watch", "a", new ItemCommand().fetch().watch(3, 4));
     }
 
     private static void plain(String name, Command command) {

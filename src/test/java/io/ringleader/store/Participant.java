@@ -272,9 +272,13 @@ public final class Participant {
 
     /** The {@link Part#digest} of the item that a LOOK finds. */
     long digest(String key) {
+        return Part.digest(look(key));
+    }
+
+    ResultReader look(String key) {
         ByteWriter look = new ByteWriter();
         CommandWriter.look(look, key.getBytes(ISO_8859_1), 0, key.length());
-        return Part.digest(readOne(look.toByteArray()));
+        return readOne(look.toByteArray());
     }
 
     /** Lists all items as {@code key=value}, as a list of keys or a backup would. */

@@ -118,7 +118,7 @@ final class Rows {
             return !Collections.disjoint(ScaleOut.ROWS, rows);
         }
         if (system instanceof Ringleader cluster && cluster.isCache()) {
-            // an old build without caches must be left out, even if the rows of the disk are measured
+            // a cache has no rows of the disk
             return !loads(rows, system).isEmpty();
         }
         return rows.contains(SYNC)

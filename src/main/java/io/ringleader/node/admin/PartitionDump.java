@@ -28,7 +28,6 @@ final class PartitionDump implements KeyListSource {
 
     private final int partition;
     private final int holder;
-    private final boolean hasCasIds;
     private final boolean onlyKeys;
     private final boolean isOfState;
     private final Administration.Cached cached;
@@ -59,7 +58,6 @@ final class PartitionDump implements KeyListSource {
     PartitionDump(Administration.Backup backup, StoreHost store, Loop clientLoop, Loop snapshotLoop, Runnable onEnd) {
         partition = backup.partition();
         holder = backup.holder();
-        hasCasIds = backup.hasCasIds();
         onlyKeys = backup.onlyKeys();
         isOfState = backup.isOfState();
         cached = backup.cached();
@@ -174,7 +172,7 @@ final class PartitionDump implements KeyListSource {
         // that only the time of the capture matters.
         items = new CaptureItems(captured, 0);
         String text = "PARTITION " + partition + " " + captured.appliedIndex() + " " + captured.itemCount();
-        return new Piece(line(text + (hasCasIds ? " " + captured.lastCas() : "")), null);
+        return new Piece(line(text + " " + captured.lastCas()), null);
     }
 
     private byte[] noReplica() {

@@ -1,6 +1,6 @@
 /**
  * A node's side of the links from proxies. A <em>link</em> is a client connection that has logged in, has sent
- * {@code proxy 1}, and then carries the batches of a proxy's router. Proxies are no peers, so the cluster never waits for them.
+ * {@code proxy}, and then carries the batches of a proxy's router. Proxies are no peers, so the cluster never waits for them.
  *
  * <p>A command through a proxy takes effect once, for the same reason as a command at a node:
  *

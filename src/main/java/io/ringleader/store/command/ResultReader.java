@@ -47,17 +47,6 @@ public final class ResultReader extends ByteCursor {
         return count;
     }
 
-    /** Returns whether one of the results has this code. */
-    public static boolean contains(byte[] results, byte code) {
-        ResultReader reader = new ResultReader().reset(results, 0, results.length);
-        while (reader.next()) {
-            if (reader.code() == code) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /**
      * Moves to the next result.
      *

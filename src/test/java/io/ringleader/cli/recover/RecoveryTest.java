@@ -330,6 +330,16 @@ class RecoveryTest {
         assertThat(cluster.stats(1, "stats recovery")).containsEntry("prepared", "0");
     }
 
+    /** The command of release 1.2.0 sends no tiebreaker, so its recovery could not be told from another one in the same second. */
+    @Test
+    void theCommandOfAnOldReleaseIsRefusedWithTheRemedy() {
+        String line = new RecoveryOrder.Prepare(new RecoveryId(5_000, 0), 0, false)
+                .line(cluster.config().name(), cluster.config().peerSecret());
+
+        assertThat(cluster.client(1).ask(line)).contains("too old. Use the release of the nodes");
+        assertThat(cluster.stats(1, "stats recovery")).containsEntry("prepared", "0");
+    }
+
     /** Each command reaches only the node on its side of the cut. */
     private Runnable prepareAlone(int node) throws InterruptedException {
         cluster.heal();

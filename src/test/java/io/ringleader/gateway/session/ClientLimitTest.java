@@ -50,7 +50,7 @@ class ClientLimitTest {
         List<TextClient> backup = List.of(cluster.client(1), cluster.client(1), cluster.client(1));
         assertThat(backup.get(0).ask("backup hold 78 1000")).isEqualTo("OK");
         assertThat(backup.get(1).ask("backup hold 77 1000")).isEqualTo("OK");
-        assertThat(backup.get(2).ask("backup 0 77")).startsWith("PARTITION 0");
+        assertThat(backup.get(2).ask("backup 0 77 keys")).startsWith("PARTITION 0");
         connect(3 * ClientLimit.GUESTS_MAX);
         assertThat(backup).noneMatch(TextClient::isClosed);
     }

@@ -31,13 +31,12 @@ class KeyListingTest extends SessionHarness {
     void onlySomeBackupsMayReadAPartitionAtTheSameTime() {
         beginBackup();
         for (int i = 1; i < KeyDumps.BACKUPS_MAX; i++) {
-            listing()
-                    .beginBackup(
-                            new Administration.Backup(0, 1, false, false, Administration.Cached.NEEDED), line -> {});
+            listing().beginBackup(new Administration.Backup(0, 1, false, Administration.Cached.NEEDED), line -> {});
         }
-        assertThat(side.client().says("backup 0 1\r\n").heard()).startsWith("SERVER_ERROR too many backups");
+        assertThat(side.client().says("backup 0 1 keys\r\n").heard()).startsWith("SERVER_ERROR too many backups");
         listing.end();
-        assertThat(side.client().says("backup 0 1\r\n").heard()).startsWith("SERVER_ERROR this node has no replica");
+        assertThat(side.client().says("backup 0 1 keys\r\n").heard())
+                .startsWith("SERVER_ERROR this node has no replica");
     }
 
     /**
@@ -54,7 +53,7 @@ class KeyListingTest extends SessionHarness {
     }
 
     private WeakReference<Object> beginBackup() {
-        listing.beginBackup(new Administration.Backup(0, 1, false, false, Administration.Cached.NEEDED), line -> {});
+        listing.beginBackup(new Administration.Backup(0, 1, false, Administration.Cached.NEEDED), line -> {});
         return new WeakReference<>(
                 assertThat(listing).extracting("dump").isNotNull().actual());
     }

@@ -92,11 +92,11 @@ class ClusterBackupTest {
     @Test
     void aPartitionIsReadOnlyDuringAHold() {
         OneThreadCluster cluster = running(2).withLatency();
-        assertThat(cluster.client(1).ask("backup 0 77"))
+        assertThat(cluster.client(1).ask("backup 0 77 keys"))
                 .isEqualTo("SERVER_ERROR transactions are not held in partition 0");
         TextClient client = cluster.client(cluster.leaderOf(0));
         assertThat(client.ask(HOLD + 2_000)).isEqualTo("OK");
-        assertThat(client.ask("backup 0 77")).matches("PARTITION 0 \\d+ 0");
+        assertThat(client.ask("backup 0 77 keys")).matches("PARTITION 0 \\d+ 0 \\d+");
     }
 
     @Test

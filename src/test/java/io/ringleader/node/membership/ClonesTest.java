@@ -212,11 +212,11 @@ class ClonesTest {
     }
 
     @Test
-    void aCopyRefusesTheRecoveryOfAnEarlierRelease() {
+    void aCopyRefusesARecoveryThatDoesNotSayWhetherItIsASurvivor() {
         start(3);
         ClusterConfig file = cluster.config();
         String order =
-                new RecoveryOrder.Prepare(new RecoveryId(5_000, 0), 0, false).line(file.name(), file.peerSecret());
+                new RecoveryOrder.Prepare(new RecoveryId(5_000, 1), 0, false).line(file.name(), file.peerSecret());
         assertThat(startForTests(3, copyOf(3)).client().ask(order)).contains("this node acts as a copy");
     }
 }

@@ -42,7 +42,7 @@ final class Blunders {
         "watch fetchers mutations",
         "stats cachedump 1 2",
         "lru_crawler metadump all",
-        "backup 0 1",
+        "backup 0 1 keys",
         "set login 0 0 9\r\nann wrong",
         "quit",
         // If "begin noreply" is refused, the node closes the connection. So this flush_all must never take effect.
