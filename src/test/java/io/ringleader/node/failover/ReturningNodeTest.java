@@ -3,7 +3,10 @@ package io.ringleader.node.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.ClusterOptions;
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.check.SafetyChecks;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.Message.AppendEntries;
@@ -12,13 +15,17 @@ import io.ringleader.raft.StepObserver;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Node 1 leads all partitions, and clients keep writing. Node 3 returns, and needs entries or a snapshot from the disk of node 1. */
 class ReturningNodeTest {
     private static final String VALUE = "v".repeat(1_000);
     private static final long LONG_LOG_BYTES = 16 << 20;
+    /** Enough for three transfers of a snapshot in small chunks. */
+    private static final long REFILL_MILLIS = 12_000;
 
+    private final Coverage coverage = new Coverage();
     private OneThreadCluster cluster;
     /** How long the raft loop of node 1 is busy with each old entry that it sends. */
     private long millisPerOldEntry;
@@ -49,7 +56,11 @@ class ReturningNodeTest {
             options.logMemoryBytes = 1_000;
             options.snapshotLogBytes = snapshotLogBytes;
         };
-        cluster = new OneThreadCluster(1, choices, (node, any) -> node == 1 ? new BusyLeader() : StepObserver.NONE);
+        cluster = new OneThreadCluster(
+                1,
+                choices,
+                (node, any) -> node == 1 ? new BusyLeader() : StepObserver.NONE,
+                new SafetyChecks(coverage));
         cluster.start();
         cluster.runUntil(() -> cluster.ledBy(1).size() == partitions, 20_000, "node 1 leads all partitions");
     }
@@ -93,7 +104,12 @@ class ReturningNodeTest {
         awaitLagOfAtMost(20);
     }
 
-    /** A small chunk has 4 KB, and the client writes about 8 KB per round trip. */
+    /**
+     * A small chunk has 4 KB, and the client writes about 8 KB per round trip. With only small chunks, the log would outgrow each
+     * snapshot during its transfer, and node 3 would get one snapshot after the other.
+     */
+    @Tag("slow")
+    @Tag("check")
     @Test
     void aDistantNodeWithANewDiskCatchesUpWhileAClientKeepsWriting() {
         start(1, 64 << 10);
@@ -104,8 +120,10 @@ class ReturningNodeTest {
         cluster.runMillis(2_000);
 
         cluster.restartEmpty(3);
+        cluster.runMillis(REFILL_MILLIS);
 
-        awaitLagOfAtMost(20);
+        assertThat(coverage.count(Sight.SNAPSHOT_INSTALLED.toString())).isBetween(1L, 2L);
+        assertThat(lag(0)).isLessThanOrEqualTo(20);
     }
 
     /** A message of the full size for each partition would keep the leader busy for longer than an election timeout. */
