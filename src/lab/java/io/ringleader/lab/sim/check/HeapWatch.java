@@ -7,6 +7,7 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.apply.StoreHost;
+import io.ringleader.node.peer.Relay;
 import io.ringleader.node.replica.MemoryShares;
 import io.ringleader.raft.Raft;
 import java.util.ArrayList;
@@ -43,10 +44,7 @@ public final class HeapWatch {
     private static final Pattern OF_DATA = Pattern.compile(
             "(Entry|RaftLog|Payloads|ReleasedEntries|EntryPlaces|LogPositions|ItemPages|LargeValue|ItemTable|ExpiryIndex)\\..*");
 
-    /**
-     * A relay remembers the last few attempts of each channel, and audits this limit itself. While no partition commits,
-     * these fields may take longer to fill than all steps last.
-     */
+    /** These fields keep the requests that a relay remembers. Together, they may grow to {@link Relay#memoryMaxBytes}. */
     private static final Set<String> OF_RELAY = Set.of("Relay.passed", "Relay.attempts", "Passed.source");
 
     /** A snapshot shares the pages of the items, and the input of simulated connections has no limit. */
@@ -191,9 +189,7 @@ public final class HeapWatch {
                 long allBytes = waitingBytes + HEAP_PER_COUNTED_BYTE * dataBytes(id);
                 RetainedHeap heap = cluster.heap(id);
                 Map<String, Long> fields = new TreeMap<>(heap.byField());
-                long relayBytes = OF_RELAY.stream()
-                        .mapToLong(field -> fields.getOrDefault(field, 0L))
-                        .sum();
+                long relayBytes = requireRelayWithinLimit(id, heap);
                 fields.keySet().removeAll(OF_RELAY);
                 sizes.put("node " + id, new Size(heap.bytes() - relayBytes, allBytes));
                 fields.forEach((field, bytes) -> sizes.put(
@@ -212,6 +208,18 @@ public final class HeapWatch {
             }
         }
         return sizes;
+    }
+
+    /** Returns the bytes of the requests that the relay of this node remembers. */
+    public long requireRelayWithinLimit(int node, RetainedHeap heap) {
+        long bytes = OF_RELAY.stream()
+                .mapToLong(field -> heap.byField().getOrDefault(field, 0L))
+                .sum();
+        if (bytes > Relay.memoryMaxBytes()) {
+            throw cluster.failure("A relay exceeds its limit: node " + node + " keeps " + bytes + " bytes instead of "
+                    + Relay.memoryMaxBytes());
+        }
+        return bytes;
     }
 
     private long dataBytes(int id) {
