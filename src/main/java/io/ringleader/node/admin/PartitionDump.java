@@ -1,6 +1,7 @@
 package io.ringleader.node.admin;
 
 import io.ringleader.gateway.session.KeyListSource;
+import io.ringleader.gateway.transaction.TransactionHolds;
 import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Administration;
@@ -23,6 +24,8 @@ import java.nio.charset.StandardCharsets;
 final class PartitionDump implements KeyListSource {
     private static final byte[] NOTHING = {};
     private static final int PIECE_BYTES = 256 << 10;
+    /** Each partition counts the delay of a flush by itself. The backup allows for this difference between the partitions. */
+    private static final long FLUSH_SPREAD_MILLIS = 5_000;
 
     private record Piece(byte[] bytes, byte[] end) {}
 
@@ -160,6 +163,11 @@ final class PartitionDump implements KeyListSource {
             captured.release();
             return new Piece(NOTHING, line("SERVER_ERROR transactions are not held in partition " + partition));
         }
+        if (waiter != null && mayBeHalfFlushed(captured)) {
+            Marks.reached("a backup meets a flush");
+            captured.release();
+            return new Piece(NOTHING, line("SERVER_ERROR a flush_all is emptying the partitions"));
+        }
         capture = captured;
         if (isOfState) {
             state = new StatePieces(captured.encoder());
@@ -173,6 +181,15 @@ final class PartitionDump implements KeyListSource {
         items = new CaptureItems(captured, 0);
         String text = "PARTITION " + partition + " " + captured.appliedIndex() + " " + captured.itemCount();
         return new Piece(line(text + " " + captured.lastCas()), null);
+    }
+
+    /**
+     * Returns whether a {@code flush_all} may have emptied only some partitions at the moment of a backup. The backup then tries
+     * again. An immediate flush succeeds only if each emptied partition keeps its hold until all partitions are empty. A delayed
+     * flush has no hold, so the partitions that are not empty yet refuse the backup.
+     */
+    private static boolean mayBeHalfFlushed(SnapshotCapture captured) {
+        return captured.isHeldByAny(TransactionHolds::isOfFlush) || captured.isFlushDueWithin(FLUSH_SPREAD_MILLIS);
     }
 
     private byte[] noReplica() {
