@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ringleader.invariant.Invariant;
+import io.ringleader.lab.sim.workload.DisturbedBackups;
+import io.ringleader.lab.sim.workload.LateMembers;
 import io.ringleader.lab.sim.workload.MixedWorkload;
+import io.ringleader.lab.sim.workload.OvertakenNotices;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,6 +52,13 @@ class SimulationTest {
         assertThat(sum.missing(expected))
                 .as("what never happened in all these runs")
                 .hasSizeLessThanOrEqualTo(expected.size() * (100 - SEEN_PERCENT) / 100);
+        assertThat(sum.missing(List.of(
+                        LateMembers.REACHED,
+                        OvertakenNotices.REACHED,
+                        DisturbedBackups.INTERRUPTED,
+                        DisturbedBackups.MEETS_FLUSH)))
+                .as("the rare places at which the scenes aim in vain")
+                .isEmpty();
         assertThat(100 * sum.count(MixedWorkload.KEYS_UNDECIDED))
                 .as("keys whose history was too hard to judge, in hundredths")
                 .isLessThan(sum.count(MixedWorkload.KEYS_JUDGED));

@@ -40,6 +40,7 @@ final class TimedCounters extends PausingClients<SimCluster> implements Backups.
         }
     }
 
+    private final String prefix;
     private final List<Counter> counters = new ArrayList<>();
     /** The counters that get more writes. A counter leaves this list during a write, and returns only if the write succeeds. */
     private final List<Counter> idle = new ArrayList<>();
@@ -47,8 +48,10 @@ final class TimedCounters extends PausingClients<SimCluster> implements Backups.
     private long events;
     private int writesLeft;
 
-    TimedCounters(SimCluster cluster, Random random) {
+    /** @param prefix the beginning of the keys */
+    TimedCounters(SimCluster cluster, Random random, String prefix) {
         super(cluster, random, CLIENTS);
+        this.prefix = prefix;
         pauseMaxMillis = 10;
     }
 
@@ -60,7 +63,7 @@ final class TimedCounters extends PausingClients<SimCluster> implements Backups.
         }
         writesLeft--;
         if (idle.size() < 2 * CLIENTS) {
-            counters.add(new Counter("timed" + counters.size(), new ArrayList<>()));
+            counters.add(new Counter(prefix + counters.size(), new ArrayList<>()));
             idle.add(counters.get(counters.size() - 1));
         }
         Counter counter = idle.remove(random.nextInt(idle.size()));

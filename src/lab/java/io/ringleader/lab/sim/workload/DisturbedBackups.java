@@ -1,0 +1,121 @@
+package io.ringleader.lab.sim.workload;
+
+import static java.util.stream.Collectors.joining;
+
+import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.Draws;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.Terminal;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.fault.Hit;
+import io.ringleader.lab.sim.workload.KeyGroup.Content;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** Aims a disturbance at the moment of a backup, which lasts only a few round trips. The backup must still succeed, and be right. */
+public final class DisturbedBackups {
+    public static final String INTERRUPTED = Coverage.MARK + "the hold of a backup is interrupted";
+    public static final String MEETS_FLUSH = Coverage.MARK + "a backup meets a flush";
+
+    private static final String HOLDS_WRITES = Coverage.MARK + "a backup begins to hold writes";
+    private static final long LOOK_MICROS = 200;
+
+    private final SimCluster cluster;
+    private final Random random;
+    private final Coverage coverage;
+    private boolean isBackingUp;
+
+    /** All nodes must be up, the cluster must be at rest, the memory must have room, and no flush may be planned. */
+    public DisturbedBackups(SimCluster cluster, Random random, Coverage coverage) {
+        this.cluster = cluster;
+        this.random = random;
+        this.coverage = coverage;
+    }
+
+    /** Delays the messages to a node for longer than a hold of writes lasts, while clients write. */
+    public void interruptHold() {
+        TimedCounters counters = new TimedCounters(cluster, random, "interrupted");
+        counters.start(1);
+        Consumer<Map<String, Content>> judge = counters.beforeBackup(true);
+        delayAtHold(coverage.count(HOLDS_WRITES));
+        judge.accept(backUp());
+        counters.stop();
+        cluster.runUntil(counters::isAnswered, patienceMillis(), "the writes beside a backup are answered");
+    }
+
+    private void delayAtHold(long holdsBefore) {
+        cluster.world().afterMicros(LOOK_MICROS, () -> {
+            if (coverage.count(HOLDS_WRITES) > holdsBefore) {
+                String delayed = SimCluster.host(cluster.anyNode(random));
+                long millis = random.nextInt(120, 280);
+                cluster.note("all messages to " + delayed + " are delayed for " + millis + " ms");
+                cluster.nodes().forEach(node -> cluster.world().clogLink(SimCluster.host(node), delayed, millis));
+            } else if (isBackingUp) {
+                delayAtHold(holdsBefore);
+            }
+        });
+    }
+
+    /**
+     * Begins a backup while a {@code flush_all} has reached only some partitions. The backup must have all items of an earlier
+     * transaction, or none. This removes all items.
+     *
+     * @param delaySeconds the delay of the flush
+     */
+    public void flush(int delaySeconds) {
+        List<String> keys = IntStream.range(0, cluster.config().partitions())
+                .mapToObj(partition -> cluster.keyOf(partition, 0))
+                .toList();
+        int server = cluster.anyServer(random);
+        TextClient client = cluster.client(server);
+        String sets =
+                keys.stream().map(key -> TextClient.set(key, 0, "1") + "\r\n").collect(joining());
+        if (client.ask(TextClient.transaction(sets)).equals("STORED")) {
+            delayOneLeader(server);
+            List<String> answers = new ArrayList<>();
+            client.send("flush_all " + delaySeconds, answers::add);
+            cluster.runMillis(1_000L * delaySeconds + random.nextInt(10));
+            Map<String, Content> items = backUp();
+            cluster.runUntil(() -> !answers.isEmpty(), patienceMillis(), "a flush beside a backup is answered");
+            List<String> kept = keys.stream().filter(items::containsKey).toList();
+            if (answers.contains("OK") && !kept.isEmpty() && !kept.equals(keys)) {
+                throw cluster.failure("A backup has half a flush: it has only " + kept + " of " + keys);
+            }
+            cluster.runMillis(1_000L * delaySeconds); // until the last partition is empty
+        }
+        client.close();
+    }
+
+    /** Spares the leader of partition 0, because a flush begins with a read in this partition. */
+    private void delayOneLeader(int server) {
+        List<Integer> leaders = IntStream.range(0, cluster.config().partitions())
+                .mapToObj(cluster::leaderOf)
+                .filter(node -> node != server && node != cluster.leaderOf(0))
+                .toList();
+        for (int leader : Draws.some(random, leaders, 1)) {
+            long millis = Draws.pick(random, 0, 100, 250, 250);
+            cluster.world().clogLink(SimCluster.host(server), SimCluster.host(leader), millis);
+        }
+    }
+
+    private long patienceMillis() {
+        return 4 * cluster.options().commandTimeoutMillis;
+    }
+
+    private Map<String, Content> backUp() {
+        isBackingUp = true;
+        try {
+            return Backups.contents(Backups.backUp(cluster, new Terminal(cluster, Hit.FOREVER), false));
+        } catch (IOException | InterruptedException | CommandFailedException e) {
+            throw cluster.failure("A healed cluster gives no backup: " + e);
+        } finally {
+            isBackingUp = false;
+        }
+    }
+}
