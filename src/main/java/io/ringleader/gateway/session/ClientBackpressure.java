@@ -40,6 +40,7 @@ final class ClientBackpressure implements Budget.Waiter {
     private final Login login;
     private final AbandonDetector departure;
     private final QuietGets quietGets;
+    private final CommandDeadline deadline;
     /** For the commands in the queue. */
     private final Budget.Claim claim;
 
@@ -69,6 +70,7 @@ final class ClientBackpressure implements Budget.Waiter {
         step = parts.step;
         answers = parts.answers;
         quietGets = parts.quietGets;
+        deadline = parts.deadline;
         wakeSession = parts.wakeSession;
         claim = services.memory().commands.claim(this);
     }
@@ -241,6 +243,7 @@ final class ClientBackpressure implements Budget.Waiter {
 
     @Override
     public void onGranted() {
+        deadline.onMemoryGranted();
         wakeSession.run();
     }
 

@@ -24,7 +24,6 @@ final class NoreplyBarrier {
     private static final int WAIT_SHARE = 4;
 
     private static final long[] NO_KEYS = {};
-    private static final long NONE = -1;
 
     private final ClientServices services;
     private final CommandQueue queue;
@@ -32,11 +31,6 @@ final class NoreplyBarrier {
     private final Runnable wakeSession;
     private final SessionTimer alarm;
     private final long waitMaxNanos;
-
-    /** The command that has waited last, or the first key of its get. */
-    private long delayed = NONE;
-
-    private long delayedSinceNanos;
 
     NoreplyBarrier(ClientServices services, CommandQueue queue, Runnable wakeSession) {
         this.services = services;
@@ -123,8 +117,6 @@ final class NoreplyBarrier {
             Command command = queue.get(each);
             Write obstacle = obstacleOf(command, nowNanos);
             if (obstacle != null) {
-                delayedSinceNanos = delayed == number ? delayedSinceNanos : nowNanos;
-                delayed = number;
                 obstacle.wakeAtChange(wakeSession);
                 alarm.setUnlessSet(nanosLeft(command.wait, nowNanos));
                 return false;
@@ -157,12 +149,5 @@ final class NoreplyBarrier {
 
     private long nanosLeft(Wait wait, long nowNanos) {
         return wait.untilNanos() - services.pause().servingNanos(nowNanos);
-    }
-
-    /** Returns when the timeout of a command has begun that is sent now. The wait for earlier writes is a part of the timeout. */
-    long sinceNanos(long number, long nowNanos) {
-        MultiKeyGet get = queue.get(number).get;
-        boolean wasDelayed = delayed == (get == null ? number : get.first);
-        return wasDelayed ? nowNanos - Math.min(waitMaxNanos, nowNanos - delayedSinceNanos) : nowNanos;
     }
 }

@@ -61,7 +61,7 @@ final class OneShotTransactions {
             return;
         }
         if (parsed.waiting().isPresent()) {
-            waiting.begin(parsed, number);
+            waiting.begin(parsed, number, sinceNanos);
             return;
         }
         step.onTransactionSent();

@@ -51,12 +51,15 @@ final class OpenTransaction {
 
     /** Executes the commands that wait in the transaction, if one is open. Returns whether a command was answered. */
     boolean executeWaiting() {
-        if (open == null) {
+        return open != null && (refuseIfOverdue(parts.services.clock().monotonicNanos()) || open.executeWaiting());
+    }
+
+    /** Refuses the waiting commands if the time of the first is over, and reads no key. Returns whether a command was answered. */
+    boolean refuseIfOverdue(long nowNanos) {
+        if (open == null || !parts.deadline.hasPassed(nowNanos)) {
             return false;
         }
-        if (parts.deadline.hasPassed(parts.services.clock().monotonicNanos())) {
-            open.giveUp(CommandDeadline.error(true));
-        }
+        open.giveUp(CommandDeadline.error(true));
         return open.executeWaiting();
     }
 

@@ -8,6 +8,7 @@ import io.ringleader.gateway.routing.ResultHandler;
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.memcached.Failure;
 import io.ringleader.store.command.ByteWriter;
+import java.util.stream.LongStream;
 
 /**
  * Executes the commands of one connection in their order: {@linkplain #send sends} them to the router, keeps their
@@ -87,22 +88,34 @@ final class PipelineExecutor implements ResultHandler {
 
     /** Begins or refuses commands. Returns false if nothing can be done now. */
     private boolean advance() {
-        return services.pause().isOn() ? refuseInPause() : transaction.executeWaiting() || beginCommands();
+        if (services.pause().isOn()) {
+            return refuseWhileBlocked();
+        }
+        return transaction.executeWaiting() || beginCommands() || (waitsForOtherResults() && refuseWhileBlocked());
     }
 
-    /**
-     * Refuses the first command if its time is over, so that its client need not wait for the end of the pause. A {@code gat}
-     * that needs another try, and a command after {@code begin}, still wait.
-     */
-    private boolean refuseInPause() {
+    /** Returns whether the next try of the first command must wait until other commands have their results. */
+    private boolean waitsForOtherResults() {
+        return step.hasInFlight() && !queue.isEmpty() && (step.isEmpty() || queue.first().isOverLimit);
+    }
+
+    /** Refuses the first command if its time is over. Called while this command cannot begin its next try, as in a pause. */
+    private boolean refuseWhileBlocked() {
         long nowNanos = services.clock().monotonicNanos();
-        if (!deadline.hasPassed(nowNanos) || !step.isOver() || repeatedGats.areDue() || transaction.isOpen()) {
+        refusals.dropRestOfFailedGet();
+        if (transaction.refuseIfOverdue(nowNanos) || repeatedGats.refuseIfOverdue(nowNanos)) {
+            return true;
+        }
+        if (!deadline.hasPassed(nowNanos)) {
+            deadline.setAlarm(nowNanos);
+            return queue.skipsToEnd() && prepareFirstReply() && answers.claimForReplies(); // keys were dropped
+        }
+        if (!step.isEmpty() || queue.first().isSentWrite || !answers.claimForReplies()) {
             return false;
         }
-        refusals.dropRestOfFailedGet();
-        step.clear();
-        room.clear();
-        return answers.claimForReplies() && (refusals.refuseIfGivenUp() || refusals.refuseIfOverdue(nowNanos));
+        return hasGivenUp(queue.head())
+                ? step.isOver() && refusals.refuseIfGivenUp()
+                : refusals.refuseIfOverdue(nowNanos);
     }
 
     /** See {@link ClientWait#endIfUnheard}. */
@@ -191,7 +204,7 @@ final class PipelineExecutor implements ResultHandler {
                 }
             }
             case LINE -> step.onLineJoined(command, number); // its reply needs no partition
-            case TRANSACTION -> oneShots.begin(command, number, earlierWrites.sinceNanos(number, nowNanos));
+            case TRANSACTION -> oneShots.begin(command, number, deadline.sinceNanos(number, nowNanos));
             case SOLO -> solo.begin(command, number);
         }
     }
@@ -205,7 +218,8 @@ final class PipelineExecutor implements ResultHandler {
         require(!transaction.isOpen(), "no command of an open transaction takes effect by itself");
         boolean write = command.isWrite();
         int partition = command.partition;
-        long sinceNanos = runs.onSentAlone(earlierWrites.sinceNanos(number, nowNanos));
+        long sinceNanos = deadline.sinceNanos(number, nowNanos);
+        runs.onSentAlone();
         step.onSent(command, number);
         room.onSent(command);
         repeatedReads.onSent(command, number);
@@ -309,9 +323,9 @@ final class PipelineExecutor implements ResultHandler {
             do {
                 writeFirst(out);
             } while (out.totalLength() < ReplyMemory.FIRST_BUFFER_BYTES && prepareFirstReply());
+            deadline.beforeWrite(out.totalLength());
             client.write(out);
             out.clear(); // otherwise the writer would keep the last long value
-            deadline.onRepliesWritten();
         }
     }
 
@@ -322,7 +336,20 @@ final class PipelineExecutor implements ResultHandler {
         }
         Command first = queue.first();
         boolean isOfMultiKeyGet = first.get != null;
-        return isOfMultiKeyGet ? repeatedReads.acceptOrRepeatGet(first) : first.result != null;
+        return isOfMultiKeyGet ? repeatedReads.acceptOrRepeatGet(first) : first.result != null && !isEarlyError(first);
+    }
+
+    /**
+     * Returns whether this is the error for one key of a gat, of which another key is still in flight. The error ends the answer,
+     * so the client would think that its next command need not wait any more.
+     */
+    private boolean isEarlyError(Command first) {
+        if (!first.isLine || !first.isKey() || queue.skipsToEnd()) {
+            return false;
+        }
+        return LongStream.range(queue.head(), deadline.endOfKeys())
+                .mapToObj(queue::get)
+                .anyMatch(key -> key.isInFlight && key.isWrite());
     }
 
     private void writeFirst(ByteWriter out) {
@@ -330,6 +357,7 @@ final class PipelineExecutor implements ResultHandler {
         step.includeFirst();
         transaction.forbidCommitIfError(first);
         cancellation.giveUpIfLastReply(first);
+        deadline.onReply(first);
         queue.writeFirstReply(out);
     }
 }

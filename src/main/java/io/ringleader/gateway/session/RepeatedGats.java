@@ -53,6 +53,30 @@ final class RepeatedGats {
         return true;
     }
 
+    /**
+     * Fails the keys of the first gat that wait for another try, if the time of this gat is over, or an error has ended its reply.
+     * Returns whether there was such a key.
+     */
+    boolean refuseIfOverdue(long nowNanos) {
+        if (!hasOverLimit || !(queue.skipsToEnd() || deadline.hasPassed(nowNanos))) {
+            return false;
+        }
+        boolean hasRefused = false;
+        long end = Math.max(queue.head() + 1, deadline.endOfKeys());
+        for (long number = queue.head(); number < end && queue.has(number); number++) {
+            if (queue.get(number).type == Command.Type.PLAIN && queue.get(number).isOverLimit) {
+                refuse(number);
+                hasRefused = true;
+            }
+        }
+        return hasRefused;
+    }
+
+    private void refuse(long number) {
+        queue.get(number).limit(ValueLimit.NONE);
+        outcomes.fail(number, true, CommandDeadline.error(true));
+    }
+
     boolean areDue() {
         return hasOverLimit && !step.hasInFlight();
     }
@@ -72,8 +96,7 @@ final class RepeatedGats {
             write.expect(room.largestResult(write));
             boolean hasGatFailed = queue.skipsToEnd() && write.group == queue.first().group;
             if (cancellation.hasGivenUp(number) || hasGatFailed || deadline.hasPassed(nowNanos)) {
-                write.limit(ValueLimit.NONE);
-                outcomes.fail(number, true, CommandDeadline.error(true));
+                refuse(number);
             } else if (answers.claimForReplies()
                     && !services.stops().closeIfStopped(nowNanos)
                     && room.claimExpected(write, number == queue.head())) {

@@ -28,13 +28,20 @@ final class ReplyMemory implements Budget.Waiter {
     private final ClientConnection client;
     private final ClientServices services;
     private final CommandQueue queue;
+    private final CommandDeadline deadline;
     private final Budget.Claim claim;
     private final Runnable wakeSession;
     private Runnable overdueAction;
     /** The number of the command for which the claim waits, if it waits. */
     private long waitingFor;
 
-    ReplyMemory(ClientConnection client, ClientServices services, CommandQueue queue, Runnable wakeSession) {
+    ReplyMemory(
+            ClientConnection client,
+            ClientServices services,
+            CommandQueue queue,
+            CommandDeadline deadline,
+            Runnable wakeSession) {
+        this.deadline = deadline;
         this.client = client;
         this.services = services;
         this.queue = queue;
@@ -49,6 +56,7 @@ final class ReplyMemory implements Budget.Waiter {
 
     @Override
     public void onGranted() {
+        deadline.onMemoryGranted();
         wakeSession.run();
     }
 

@@ -23,17 +23,20 @@ final class SettingsBarrier implements ResultHandler {
     private final Consumer<Failure> fail;
     private final long deadlineNanos;
 
-    private SettingsBarrier(ClientServices services, Runnable then, Consumer<Failure> fail) {
+    private SettingsBarrier(ClientServices services, long sinceNanos, Runnable then, Consumer<Failure> fail) {
         this.services = services;
         this.then = then;
         this.fail = fail;
-        deadlineNanos =
-                services.clock().monotonicNanos() + services.flushScope().timeoutNanos();
+        deadlineNanos = sinceNanos + services.flushScope().timeoutNanos();
     }
 
-    /** @param fail receives the error for the client if the gateway cannot learn the settings in time */
-    static void await(ClientServices services, Runnable then, Consumer<Failure> fail) {
-        services.router().look(ClusterRecord.PARTITION, new SettingsBarrier(services, then, fail));
+    /**
+     * @param sinceNanos when the timeout of the {@code flush_all} has begun
+     * @param fail receives the error for the client if the gateway cannot learn the settings in time
+     */
+    static void await(ClientServices services, long sinceNanos, Runnable then, Consumer<Failure> fail) {
+        services.router()
+                .look(ClusterRecord.PARTITION, new SettingsBarrier(services, sinceNanos, then, fail), sinceNanos);
     }
 
     @Override

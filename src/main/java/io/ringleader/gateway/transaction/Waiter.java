@@ -70,9 +70,9 @@ public final class Waiter {
         return isAnswered;
     }
 
-    /** Returns whether the answer needs a read that has not begun yet. */
-    boolean isBehindRead() {
-        return !makesAttempts() && places.stream().anyMatch(place -> !place.hasReadBegun());
+    /** Returns whether the answer needs the result of a read. */
+    boolean awaitsRead() {
+        return !makesAttempts() && !isAnswered;
     }
 
     /** Begins a transaction. */

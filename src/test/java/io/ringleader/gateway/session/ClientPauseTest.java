@@ -9,32 +9,30 @@ import io.ringleader.node.SessionHarness;
 import io.ringleader.store.command.Result;
 import org.junit.jupiter.api.Test;
 
-/** A read waits in one pause. Its first try ends in the next pause, and shows that another try is needed. */
+/** The first try of a read ends in a pause, and shows that another try is needed. */
 class ClientPauseTest extends SessionHarness {
-    private static final long TRY_MILLIS = 200;
+    private static final long PAUSE_MILLIS = 200;
 
-    private void needAnotherTryAfterAPauseOf(long millis) {
-        ClientPause pause = side.services.pause();
-        pause.begin();
+    private void needAnotherTryAfter(long millis) {
         client.says("mg " + key + " v\r\n");
-        side.world.runMillis(millis);
-        side.loop.execute(pause::end);
         Asked first = side.next();
-        pause.begin();
-        side.world.runMillis(TRY_MILLIS);
+        side.world.runMillis(millis);
+        side.asked.clear();
+        side.services.pause().begin();
         side.respond(BatchResult.ok(first.request().id(), 1, new byte[] {Result.NEEDS_LOG, 0, 1, 'k', 0, 0, 0, 0}));
+        side.world.runMillis(PAUSE_MILLIS);
     }
 
     @Test
     void aCommandWhoseTimeIsOverDoesNotWaitForTheEndOfAPause() {
-        needAnotherTryAfterAPauseOf(COMMAND_TIMEOUT_MILLIS - TRY_MILLIS / 2);
+        needAnotherTryAfter(COMMAND_TIMEOUT_MILLIS - PAUSE_MILLIS / 2);
 
         assertThat(client.heard()).contains("the time for this command is over");
     }
 
     @Test
     void aCommandThatHasTimeLeftWaitsForTheEndOfAPause() {
-        needAnotherTryAfterAPauseOf(TRY_MILLIS);
+        needAnotherTryAfter(PAUSE_MILLIS);
 
         assertThat(client.heard()).isEmpty();
         assertThat(side.asked).isEmpty();
@@ -42,7 +40,7 @@ class ClientPauseTest extends SessionHarness {
 
     @Test
     void noCommandBeginsInAPauseBehindACommandWhoseTimeIsOver() {
-        needAnotherTryAfterAPauseOf(COMMAND_TIMEOUT_MILLIS - TRY_MILLIS / 2);
+        needAnotherTryAfter(COMMAND_TIMEOUT_MILLIS - PAUSE_MILLIS / 2);
 
         client.says("get " + key + "\r\n");
 

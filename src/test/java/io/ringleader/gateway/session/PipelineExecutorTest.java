@@ -186,14 +186,14 @@ class PipelineExecutorTest extends SessionHarness {
     }
 
     @Test
-    void aSlowFlushStopsWaitingForItsReleaseAfterTwoTimeouts() {
+    void aSlowFlushStopsWaitingForItsReleaseAtItsDeadline() {
         beginFlush("flush_all\r\n");
         var holds = List.of(side.next(), side.next());
-        side.world.runMillis(2_500);
+        side.world.runMillis(1_000);
         side.asked.clear();
         holds.forEach(hold -> side.vote(hold, Vote.YES));
         var flushes = List.of(side.next(), side.next());
-        side.world.runMillis(2_500);
+        side.world.runMillis(1_000);
         flushes.forEach(flush -> side.answer(flush, Result.OK));
         side.world.runMillis(900);
         assertThat(client.heard()).isEmpty();
