@@ -76,7 +76,7 @@ class ArchitectureTest {
         arrows.put("loop", List.of());
         arrows.put("mark", List.of());
         arrows.put("invariant", List.of("mark"));
-        arrows.put("budget", List.of("invariant", "loop"));
+        arrows.put("budget", List.of("mark", "invariant", "loop"));
         arrows.put("ring", List.of());
         arrows.put("recovery", List.of());
         arrows.put("raft", List.of());

@@ -2,7 +2,7 @@ package io.ringleader.lab.sim;
 
 /**
  * The situation of a run. It decides which errors and delays are allowed. All modes have the same checks of safety.
- * Except on an ordinary day, each documented error is allowed, and each answer must come within two command timeouts.
+ * Except on an ordinary day, each documented error is allowed, and each answer must come within the manual's time limit.
  */
 enum Mode {
     /**

@@ -2,15 +2,19 @@ package io.ringleader.lab.simulate;
 
 import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.SimulationFailure;
+import io.ringleader.lab.sim.check.KnownFault;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * The seeds of a soak that have failed, by check. One failure of safety or liveness fails the soak. A check of timing fails the
- * soak only if it exceeds its <i>budget</i>. A budget can hide a rare fault, so the result lists all seeds.
+ * soak only if it exceeds its <i>budget</i>. A budget can hide a rare fault, so the result lists all seeds. It also lists the
+ * seeds of each {@link KnownFault}, which do not fail the soak.
  */
 final class SoakResult {
     private static final int BUDGET_SEEDS = 2;
@@ -20,6 +24,7 @@ final class SoakResult {
 
     private final Map<Check, List<Long>> byCheck =
             new TreeMap<>(Comparator.comparing(Check::kind).thenComparing(Check::name));
+    private final Map<KnownFault, List<Long>> byKnownFault = new EnumMap<>(KnownFault.class);
     private long seeds;
     private long failedSeeds;
     private long slowSeeds;
@@ -35,6 +40,11 @@ final class SoakResult {
             byCheck.computeIfAbsent(new Check(failure.kind(), failure.check()), first -> new ArrayList<>())
                     .add(seed);
         }
+    }
+
+    void addKnown(long seed, Set<KnownFault> faults) {
+        faults.forEach(fault ->
+                byKnownFault.computeIfAbsent(fault, _ -> new ArrayList<>()).add(seed));
     }
 
     long seeds() {
@@ -58,7 +68,7 @@ final class SoakResult {
         return BUDGET_SEEDS + seeds / BUDGET_ONE_IN;
     }
 
-    /** Returns a line for each check that has failed, and then the verdict. */
+    /** Returns a line for each check that has failed, a line for each known fault, and then the verdict. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         byCheck.forEach((check, failed) -> {
@@ -67,6 +77,10 @@ final class SoakResult {
             lines.add((isWithinBudget(check) ? "slow: " : "failed: ") + check.kind + count + ": " + check.name + ": "
                     + failed);
         });
+        for (KnownFault fault : KnownFault.values()) {
+            List<Long> met = byKnownFault.getOrDefault(fault, List.of());
+            lines.add("known fault: " + fault + ", in " + met.size() + " of " + seeds + " seeds: " + met);
+        }
         lines.add("The soak has " + (hasPassed() ? "passed" : "FAILED") + ": " + counts() + ".");
         return lines;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ringleader.lab.sim.check.Answers;
+import io.ringleader.lab.sim.check.KnownFaults;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.workload.Regulars;
 import java.util.Collection;
@@ -70,7 +71,8 @@ class FailureKindTest {
     @CsvSource({"0.5, TIMING", "1.1, LIVENESS"})
     void aLateAnswerOfAnOrdinaryDayIsAFailureOfTimingOnlyWithinTheTimeout(double timeouts, FailureKind kind) {
         SimCluster cluster = cluster();
-        Answers answers = new Answers(new Scene(cluster), new Answers.Load(true, 0, false, 1), node -> {});
+        Scene scene = new Scene(cluster);
+        Answers answers = new Answers(scene, new KnownFaults(scene), new Answers.Load(true, 0, false, 1), node -> {});
         answers.promise(cluster.nodes(), WAIT_MAX_MILLIS);
         TextClient.Listener judge = answers.at(1);
         judge.sent("get a\r\n", true);

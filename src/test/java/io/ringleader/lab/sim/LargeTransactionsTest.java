@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.lab.sim.check.Answers;
+import io.ringleader.lab.sim.check.KnownFaults;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.memcached.Replies;
 import io.ringleader.node.OneThreadCluster;
@@ -17,7 +18,9 @@ class LargeTransactionsTest {
     private static final String LARGE = "v".repeat(1 << 20);
 
     private final OneThreadCluster cluster = OneThreadCluster.running(1, options -> options.useDefaults(512 << 20));
-    private final Answers answers = new Answers(new Scene(cluster), new Answers.Load(true, 0, false, 0), node -> {});
+    private final Scene scene = new Scene(cluster);
+    private final Answers answers =
+            new Answers(scene, new KnownFaults(scene), new Answers.Load(true, 0, false, 0), node -> {});
 
     LargeTransactionsTest() {
         answers.promise(cluster.nodes(), 1_000);

@@ -1,0 +1,17 @@
+package io.ringleader.lab.sim.check;
+
+import java.util.List;
+import java.util.Set;
+
+/** A failure of liveness, with the facts by which a {@link KnownFault} recognises it. No case may describe a failure of safety. */
+sealed interface Delay {
+    /**
+     * Partitions do not serve, although the nodes of the core are a healthy majority.
+     *
+     * @param answers what the failed commands have got
+     */
+    record NoService(Set<Integer> core, Set<Integer> partitions, List<String> answers) implements Delay {}
+
+    /** An answer has come after its limit. {@code pieces} is 1 unless the answer is long. */
+    record LateAnswer(long waitedMillis, long limitMillis, long pieces) implements Delay {}
+}

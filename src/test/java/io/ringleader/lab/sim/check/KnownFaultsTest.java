@@ -1,0 +1,142 @@
+package io.ringleader.lab.sim.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.ringleader.lab.sim.ClusterOptions;
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.FailureKind;
+import io.ringleader.lab.sim.SimCluster;
+import io.ringleader.lab.sim.SimulationFailure;
+import io.ringleader.lab.sim.TextClient;
+import io.ringleader.lab.sim.fault.Faults;
+import io.ringleader.lab.sim.fault.Scene;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the time limits of answers, and which late answers count as known faults. */
+class KnownFaultsTest {
+    private static final String TIMED_OUT = "SERVER_ERROR outcome unknown: partition 0 cannot be served";
+    private static final String LONG_GET = "get" + " k".repeat(1_024) + "\r\n";
+
+    private final SimCluster cluster =
+            new SimCluster(1, new ClusterOptions()).start().awaitLeaders();
+    private final Scene scene = new Scene(cluster);
+    private final KnownFaults known = new KnownFaults(scene);
+    private final Answers answers = new Answers(scene, known, new Answers.Load(true, 0, false, 1), node -> {});
+    private final TextClient.Listener judge = answers.at(1);
+
+    private void requireFailure(FailureKind kind, ThrowingCallable check) {
+        assertThatExceptionOfType(SimulationFailure.class)
+                .isThrownBy(check)
+                .extracting(SimulationFailure::kind)
+                .isEqualTo(kind);
+        assertThat(known.met()).isEmpty();
+    }
+
+    private void answerAfter(double timeouts, String answer) {
+        judge.answered(answer, (long) (timeouts * cluster.options().commandTimeoutMillis));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"get a\r\n", "gat 0 a b c\r\n", "flush_all\r\n"})
+    void aCommandHasOneTimeout(String command) {
+        judge.sent(command, true);
+        answerAfter(1, TIMED_OUT);
+        judge.sent(command, true);
+
+        requireFailure(FailureKind.LIVENESS, () -> answerAfter(1.2, TIMED_OUT));
+    }
+
+    @Test
+    void aWaitForMemoryDoublesTheTimeout() {
+        judge.sent("get a\r\n", true);
+        judge.sent("get a\r\n", true);
+        answers.onMemoryWait(SimCluster.host(1), "answers");
+        answerAfter(2, "END");
+
+        requireFailure(FailureKind.LIVENESS, () -> answerAfter(2.4, "END"));
+    }
+
+    @Test
+    void aWaitForMemoryAtAnotherNodeIsNoReason() {
+        judge.sent("get a\r\n", true);
+        answers.onMemoryWait(SimCluster.host(2), "answers");
+
+        requireFailure(FailureKind.LIVENESS, () -> answerAfter(2, "END"));
+    }
+
+    @Test
+    void aLateAnswerOfSeveralPiecesIsAKnownFault() {
+        judge.sent(LONG_GET, true);
+        answerAfter(2, "END");
+
+        assertThat(known.met()).containsExactly(KnownFault.TIMEOUT_PER_PIECE);
+    }
+
+    @Test
+    void aWrongErrorIsAFailureOfSafetyEvenIfAKnownFaultExplainsItsDelay() {
+        judge.sent(LONG_GET, true);
+
+        requireFailure(FailureKind.SAFETY, () -> answerAfter(2, "SERVER_ERROR out of memory"));
+    }
+
+    // ---- the slow leader
+
+    /** Makes a link slow, and returns a partition whose leader is at one end. */
+    private int slowDownALeader() {
+        Faults faults = Faults.none(new Random(1));
+        faults.addNarrowLinks(1_000_000_000);
+        faults.begin(scene, new Coverage());
+        faults.strikeForEver();
+        return IntStream.range(0, cluster.config().partitions())
+                .filter(each -> scene.harm().getFirst().nodes.contains(cluster.leaderOf(each)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Set<Integer> followersOf(int partition) {
+        return cluster.nodes().stream()
+                .filter(node -> node != cluster.leaderOf(partition))
+                .collect(Collectors.toSet());
+    }
+
+    private void reportOutage(int partition, Set<Integer> core, String answer) {
+        known.failUnlessKnown(new Delay.NoService(core, Set.of(partition), List.of(answer)), "No service");
+    }
+
+    @Test
+    void timeoutsOfALeaderWithSlowLinksAreAKnownFaultAndTheRunGoesOnWithFastLinks() {
+        int partition = slowDownALeader();
+        reportOutage(partition, followersOf(partition), TIMED_OUT);
+
+        assertThat(known.met()).containsExactly(KnownFault.SLOW_LEADER);
+        assertThat(scene.harm()).isEmpty();
+    }
+
+    @Test
+    void timeoutsOfALeaderWithFastLinksFailTheRun() {
+        requireFailure(FailureKind.LIVENESS, () -> reportOutage(0, followersOf(0), TIMED_OUT));
+    }
+
+    @Test
+    void timeoutsOfALeaderInTheHealthyMajorityFailTheRun() {
+        int partition = slowDownALeader();
+
+        requireFailure(FailureKind.LIVENESS, () -> reportOutage(partition, Set.copyOf(cluster.nodes()), TIMED_OUT));
+    }
+
+    @Test
+    void aSlowLeaderExplainsNoOtherError() {
+        int partition = slowDownALeader();
+
+        requireFailure(FailureKind.LIVENESS, () -> reportOutage(partition, followersOf(partition), "ERROR"));
+    }
+}
