@@ -147,6 +147,18 @@ class CommandDeadlineTest extends SessionHarness {
     }
 
     @Test
+    void aPauseCountsInTheTimeoutOfACommit() {
+        begin();
+        client.says("set " + key + " 0 0 1\r\n1\r\n");
+        side.services.pause().begin();
+        client.says("commit\r\n");
+        passMostOfTheTimeout();
+        side.loop.execute(side.services.pause()::end);
+
+        requireErrorAtTheDeadline();
+    }
+
+    @Test
     void anOverdueGatDoesNotWaitForTheEndOfAPause() {
         Asked limited = askAndWait("gat 0 " + key + " " + key + "\r\n");
         side.services.pause().begin();
@@ -175,6 +187,19 @@ class CommandDeadlineTest extends SessionHarness {
     @Test
     void theNextCommandGetsAWholeTimeout() {
         side.answer(askAndWait("delete " + key + "\r\nget " + other + "\r\n"), Result.NOT_FOUND);
+        passMostOfTheTimeout();
+
+        requireErrorAtTheDeadline();
+    }
+
+    @Test
+    void theNextPieceOfALongAnswerGetsAWholeTimeout() {
+        client.says("gat 0 " + key + " " + other + "\r\n");
+        Asked first = side.next();
+        Asked second = side.next();
+        passMostOfTheTimeout();
+        side.respond(BatchResult.ok(first.request().id(), 1, ClientSide.value(key, ClientSide.ANSWERS_MAX_BYTES / 2)));
+        side.answer(second, Result.OVER_LIMIT);
         passMostOfTheTimeout();
 
         requireErrorAtTheDeadline();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ringleader.lab.sim.check.Answers;
+import io.ringleader.lab.sim.check.KnownFault;
 import io.ringleader.lab.sim.check.KnownFaults;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.workload.Regulars;
@@ -109,6 +110,41 @@ class FailureKindTest {
 
         assertThat(outcome.failure()).map(SimulationFailure::check).contains("A write is lost");
         assertThat(outcome.toString()).contains("FAILED, SAFETY", "Also TIMING, An answer is late");
+    }
+
+    @Tag("slow")
+    @Tag("check")
+    @Test
+    void aSeedWithAKnownFaultPassesAndGoesOnThroughTheCheckOfLinearizability() {
+        long seed = Seeds.withHistory().findFirst().orElseThrow();
+
+        Outcome outcome = Simulation.runWith(seed, FailureKindTest::meetKnownFault);
+
+        assertThat(outcome.knownFaults()).contains(KnownFault.TIMEOUT_PER_PIECE);
+        assertThat(outcome.passed()).isTrue();
+        assertThat(outcome.verdict()).isPresent();
+    }
+
+    @Test
+    void aKnownFaultDoesNotHideALaterFailureOfSafety() {
+        Outcome outcome = Simulation.runWith(1, cluster -> {
+            meetKnownFault(cluster);
+            cluster.world().after(2, () -> {
+                throw cluster.failure("A write is lost");
+            });
+        });
+
+        assertThat(outcome.toString()).contains("FAILED, SAFETY", "known faults [timeout per piece]");
+    }
+
+    private static void meetKnownFault(SimCluster cluster) {
+        long waitedMillis = 2 * cluster.options().commandTimeoutMillis;
+        cluster.world()
+                .after(
+                        1,
+                        () -> cluster.clientHost()
+                                .judgeAt(1)
+                                .answered("get" + " k".repeat(1_024), 0, 0, "END", waitedMillis));
     }
 
     private static void beSlow(SimCluster cluster) {
