@@ -4,6 +4,7 @@ import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.ItemCommand;
 import io.ringleader.store.command.Op;
 import io.ringleader.store.command.Options;
+import io.ringleader.store.command.UnixTimes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -22,7 +23,7 @@ final class BinaryProtocol implements Protocol {
     /** Longest body, as in memcached. A longer body is considered an error of the client. */
     private static final long BODY_MAX_BYTES = 1L << 30;
 
-    /** If the item is missing, an incr or decr with this exptime does not create it. */
+    /** If the item is missing, an incr or decr with this exptime does not create it. For other commands, it is a date. */
     private static final long MAKE_NOTHING_EXPTIME = 0xffff_ffffL;
 
     private enum State {
@@ -286,7 +287,8 @@ final class BinaryProtocol implements Protocol {
         int extrasAt = at + BinaryPacket.HEADER_BYTES;
         if (opcode.hasExptime() && extrasBytes > 0) {
             // Unsigned, because memcached also reads all 32 bits as a number of seconds.
-            request.exptime = Integer.toUnsignedLong(in.getInt(extrasAt + extrasBytes - Integer.BYTES));
+            long sent = Integer.toUnsignedLong(in.getInt(extrasAt + extrasBytes - Integer.BYTES));
+            request.exptime = sent == MAKE_NOTHING_EXPTIME ? sent : UnixTimes.signed(sent);
         }
         prepare(in, extrasAt);
         byte[] missKey = opcode.returnsKey() && !opcode.isQuiet() ? request.copyOfKey() : Words.NO_BYTES;

@@ -115,8 +115,7 @@ public final class Request implements Encodable {
     /**
      * Returns the expiry time as the client sent it. 0 means that the item never expires. A number from 1 to 2592000
      * means seconds from now, and a greater number is a Unix time in seconds. A negative number means that the item
-     * expires immediately; the binary protocol has no negative numbers here. For flush_all, this is the delay in the
-     * same form, but 0 means immediately.
+     * expires immediately. For flush_all, this is the delay in the same form, but 0 means immediately.
      */
     public long exptime() {
         return meta == null ? exptime : meta.exptime();

@@ -14,7 +14,8 @@ enum Difference {
     REFUSED_SET_CHANGES_NOTHING("keeps the old value"),
     ITEM_LIMIT_IS_OF_THE_VALUE("counts only the value"),
     /** Random scripts have no exptime above 2^31 - 1. */
-    DATES_AFTER_2038("keeps an item until"),
+    FAR_DATES("keeps an item until"),
+    UNSIGNED_NEGATIVE_EXPTIMES("takes the last 365 days"),
     LONG_KEY_IN_GET("answers a key that is too long"),
     LONG_LINE_GETS_AN_ERROR("sends an error before"),
     GET_LINE_HAS_AN_END("limits the line"),

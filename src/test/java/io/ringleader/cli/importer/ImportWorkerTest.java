@@ -118,6 +118,23 @@ class ImportWorkerTest {
         assertThat(tally).hasToString("Items copied: 1.");
     }
 
+    /** Returns the answer of a server whose item expires at this Unix time. */
+    private static String expiringAt(long date) {
+        return "VA 1 f0 t" + (date - System.currentTimeMillis() / 1_000) + "\r\nx";
+    }
+
+    @Test
+    void aDateThatANodeWouldTakeForNegativeIsPostponed() throws Exception {
+        String late = expiringAt(4_290_000_000L);
+        assertThat(copy(List.of(late, late), List.of("EN", "HD c5"))).endsWith("ms k 1 c ME F0 T4294967296 x");
+    }
+
+    @Test
+    void aSecondImportRecognizesThePostponedItem() throws Exception {
+        copy(List.of(expiringAt(4_290_000_000L)), List.of(expiringAt(1L << 32), expiringAt(1L << 32)));
+        assertThat(tally).hasToString("Items copied: 0. Not copied: 1 already in the cluster.");
+    }
+
     @Test
     void aMemcachedThatEndsEndsTheImport() {
         assertThatThrownBy(() -> copy(List.of(OLD), List.of("EN", "HD c5")))
