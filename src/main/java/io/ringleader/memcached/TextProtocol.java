@@ -173,14 +173,16 @@ public final class TextProtocol implements Protocol {
 
     private void closeForLongLine() {
         line.closeReason = "A line is longer than " + limits.lineMaxBytes() + " bytes, and is no get.";
+        line.error = Replies.lineTooLong(limits.lineMaxBytes());
         line.dataBytes = 0;
-        lineBytes = 1; // each call to the handler consumes input, so the error takes one byte, and the closing the rest
         action = Action.REFUSE_LINE;
         state = State.READY;
     }
 
     private boolean dispatch(ByteBuffer in, RequestHandler handler) {
-        int requestBytes = lineBytes;
+        // Each call to the handler consumes input. So the error for a refused line takes one byte, and the closing the
+        // rest.
+        int requestBytes = action == Action.REFUSE_LINE ? 1 : lineBytes;
         if (action == Action.STORAGE) {
             requestBytes += line.dataBytes;
             if (in.remaining() < requestBytes) {
@@ -228,7 +230,7 @@ public final class TextProtocol implements Protocol {
                 lineBytes = 0;
                 action = Action.CLOSE;
                 state = State.READY;
-                handler.reply(Replies.lineTooLong(limits.lineMaxBytes()));
+                handler.reply(line.error);
             }
             case CLOSE -> {
                 state = State.CLOSED;

@@ -12,7 +12,7 @@
  * {@code MetaLine} and {@code MetaCommand}. For the binary protocol, read {@code BinaryPacket}, {@code BinaryProtocol}
  * and {@code BinaryReplies}. Read the logins last: {@code Credentials}, {@code TextLogin} and {@code SaslLogin}.
  *
- * <p>The reference is {@code doc/protocol.txt} and the behaviour of memcached 1.6.45. Where memcached has a clear bug,
+ * <p>The reference is {@code doc/protocol.txt} and the behaviour of memcached 1.6.47. Where memcached has a clear bug,
  * this package does what the protocol says. For example, if the key of a {@code get} is too long, memcached drops all
  * replies that it has not sent yet, even the replies to earlier commands. This package keeps them.
  */

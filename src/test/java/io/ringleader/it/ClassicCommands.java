@@ -14,7 +14,7 @@ final class ClassicCommands {
     private static final List<String> EXPTIMES =
             List.of("0", "0", "0", "100", "2592000", "2147483647", "-1", "2592001", "-100");
     private static final List<String> BAD_EXPTIMES = List.of("x", "1x", "-", "99999999999999999999", "1.5");
-    /** No value consists of white space only: see {@link Difference#WHITE_SPACE_IS_NO_NUMBER}. */
+    /** No value consists of white space only, because {@code incr} of memcached before 1.6.46 would read beyond its end. */
     static final List<String> VALUES = List.of(
             "",
             "x",

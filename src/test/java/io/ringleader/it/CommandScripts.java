@@ -91,18 +91,28 @@ enum CommandScripts {
         return longer;
     }
 
-    /** Divides the commands into packets. {@link Difference#endsPacket} says where a new packet must begin. */
+    /**
+     * Divides the commands into packets. {@link Difference#endsPacket} says where a new packet must begin.
+     * A command with an invalid length ends the connection, so it gets a packet of its own, without pauses.
+     */
     private static List<Packet> split(List<String> list, Ending ending) {
         List<Packet> packets = new ArrayList<>();
         List<String> commands = new ArrayList<>();
         for (String command : list) {
-            if (Difference.endsPacket(commands, command)) {
+            boolean closes = OlderMemcached.hasInvalidLength(command);
+            if (!commands.isEmpty() && (closes || Difference.endsPacket(commands, command))) {
                 packets.add(new Packet(List.copyOf(commands), Ending.OPEN));
                 commands.clear();
             }
-            commands.add(command);
+            if (closes) {
+                packets.add(new Packet(List.of(command.replace("\\|", "")), Ending.CLOSED));
+            } else {
+                commands.add(command);
+            }
         }
-        packets.add(new Packet(List.copyOf(commands), ending));
+        if (!commands.isEmpty()) {
+            packets.add(new Packet(List.copyOf(commands), ending));
+        }
         return packets;
     }
 

@@ -19,8 +19,6 @@ enum Difference {
     LONG_KEY_IN_GET("answers a key that is too long"),
     LONG_LINE_GETS_AN_ERROR("sends an error before"),
     GET_LINE_HAS_AN_END("limits the line"),
-    /** Memcached reads beyond the end of the value, where an earlier item may have left digits. */
-    WHITE_SPACE_IS_NO_NUMBER("refuses `incr`"),
     /** Memcached pads a number only if it changes the item in place. It cannot do so while it is sending the item. */
     PADDING_DOES_NOT_DEPEND_ON_THE_PIPELINE("always pads"),
     /**
@@ -29,6 +27,7 @@ enum Difference {
      */
     WHAT_IS_FLUSHED_STAYS_SO("never lets a delayed"),
     KEY_TEXT_IS_THAT_OF_THE_REQUEST("returns a key"),
+    WRONG_PASSWORD_DOES_NOT_CLOSE("keeps a connection open after a wrong password"),
     REFUSAL_DOES_NOT_CLOSE("keeps a binary connection open"),
     /** After a refused {@code ms}, or after the end of a binary connection, memcached may use an old CAS id again. */
     CAS_IDS_GROW("gives each key increasing");

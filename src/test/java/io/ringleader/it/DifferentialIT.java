@@ -2,6 +2,7 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.it.CommandScript.Ending;
 import io.ringleader.it.CommandScript.Packet;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
@@ -100,11 +101,9 @@ class DifferentialIT {
     @ParameterizedTest
     @EnumSource(OlderMemcached.class)
     void whereMemcached1618DiffersWeAnswerAsTheCurrentOne(OlderMemcached point) throws IOException {
-        Packet packet = Packet.of(point.example);
-        assertThat(lines(List.of(cluster.node(1).clientPort), packet)).isEqualTo(point.current);
+        requireAnswers(cluster.node(1).clientPort, point.example, point.current);
         if (reference.isCurrent() || reference.version.equals(OlderMemcached.VERSION)) {
-            assertThat(lines(List.of(reference.port), packet))
-                    .isEqualTo(reference.isCurrent() ? point.current : point.older);
+            requireAnswers(reference.port, point.example, reference.isCurrent() ? point.current : point.older);
         }
     }
 
@@ -141,13 +140,16 @@ class DifferentialIT {
         }
     }
 
-    /** The answers to the packet, without those to the lines that {@link Dialect} sends after each packet. */
-    private static List<String> lines(List<Integer> ports, Packet packet) throws IOException {
-        try (Side side = Side.ofRingleader(ports)) {
+    /** Ignores the answers to the lines that {@link Dialect} sends after each packet that leaves the connection open. */
+    private static void requireAnswers(int port, String command, List<String> expected) throws IOException {
+        boolean closes = expected.contains(Answer.CLOSED.line());
+        Packet packet = new Packet(List.of(command), closes ? Ending.CLOSED : Ending.OPEN);
+        try (Side side = Side.ofRingleader(List.of(port))) {
             side.send(0, packet);
             List<String> lines =
                     side.receive(0, packet).stream().map(Answer::line).toList();
-            return lines.subList(0, lines.size() - Dialect.LAST_TEXT_ANSWERS);
+            assertThat(lines.subList(0, lines.size() - (closes ? 0 : Dialect.LAST_TEXT_ANSWERS)))
+                    .isEqualTo(expected);
         }
     }
 

@@ -108,6 +108,9 @@ class LoginDifferentialIT {
         }
         if (random.nextInt(3) == 0) {
             script.add(oneOf(random, forThis(WRONG, WRONG_FOR_CURRENT)));
+            if (reference.isCurrent()) {
+                return script; // see Difference.WRONG_PASSWORD_DOES_NOT_CLOSE
+            }
             script.add(oneOf(random, refused));
         }
         script.add(oneOf(random, forThis(RIGHT, RIGHT_FOR_CURRENT)));

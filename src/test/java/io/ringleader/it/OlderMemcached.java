@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The differences between memcached 1.6.18, which Debian 12 has, and current memcached. Ringleader behaves like current
+ * The differences between memcached 1.6.18, which Debian 12 has, and current memcached, which is 1.6.47. Ringleader behaves like current
  * memcached. If the installed memcached is older, random scripts avoid these differences. A test checks each difference
  * separately.
  */
@@ -64,14 +64,12 @@ enum OlderMemcached {
             List.of("CLIENT_ERROR invalid exptime argument"),
             List.of("NOT_FOUND"),
             command -> Arrays.asList(command.words).contains("-")),
-    LONG_EXPTIME(
-            "touch, gat and flush_all take an exptime of 64 bits",
-            "touch none -2147483649\\r\\n",
-            List.of("NOT_FOUND"),
-            List.of("CLIENT_ERROR invalid exptime argument"),
-            command -> command.words[0].matches("touch|gats?|flush_all")
-                    && Arrays.stream(command.words)
-                            .anyMatch(word -> word.matches("-?\\d{10,}") && !word.equals("2147483647"))),
+    INVALID_LENGTH(
+            "after an invalid length, the connection stays open, and the value is read as the next command",
+            "set a 0 0 -1\\r\\nget none\\r\\n",
+            List.of("CLIENT_ERROR bad command line format", "END"),
+            List.of("CLIENT_ERROR bad command line format", Answer.CLOSED.line()),
+            Command::hasInvalidLength),
     PLUS(
             "a delta may have a plus",
             "incr none +1\\r\\n",
@@ -121,8 +119,8 @@ enum OlderMemcached {
             List.of("CLIENT_ERROR bad command line format"),
             command -> command.hasFlag("[^0-9A-z].*")),
     META_NUMBERS(
-            "exptimes in flags have 64 bits and may have a plus, client flags are cut to 32",
-            "mg none T-2147483649\\r\\n",
+            "exptimes in flags may have a plus and are cut to 32 bits, as are client flags",
+            "mg none T+1\\r\\n",
             List.of("EN"),
             List.of("CLIENT_ERROR bad token in command line format"),
             command -> command.hasFlag("[TNR](?!2147483647\\z)(\\+.*|-|-?\\d{10,})|F(?!4294967295\\z)\\d{10,}")),
@@ -198,6 +196,11 @@ enum OlderMemcached {
         return new CommandScript(packets);
     }
 
+    /** Whether current memcached closes the connection after the first line of this command. */
+    static boolean hasInvalidLength(String notation) {
+        return Command.of(notation).hasInvalidLength();
+    }
+
     /** The first line of a command, and its data. */
     private record Command(String line, String[] words, String data, boolean shortLine, String notation) {
         private static final int STORAGE_WORDS = 5;
@@ -238,6 +241,19 @@ enum OlderMemcached {
 
         boolean isStorage() {
             return words[0].matches("set|add|replace|append|prepend|cas");
+        }
+
+        /** The server checks the first letters of the flags before the length. */
+        boolean hasInvalidLength() {
+            int at = isStorage() ? 4 : 2;
+            boolean hasValue = isStorage() || (words[0].equals("ms") && !hasFlag("(?s)[^0-9A-z].*"));
+            return hasValue && !line.startsWith(" ") && words.length > at && !isLength(words[at]);
+        }
+
+        /** A minus without digits is 0. */
+        private static boolean isLength(String word) {
+            return word.matches("-0{0,10}")
+                    || (word.matches("\\d{1,11}") && Long.parseLong(word) <= Integer.MAX_VALUE - 2);
         }
 
         private boolean isMeta() {

@@ -25,7 +25,7 @@ final class ReferenceMemcached {
     private static final Duration READY = Duration.ofSeconds(20);
     private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+).*");
     /** The first version that behaves as the description of the protocol says. */
-    private static final int[] CURRENT = {1, 6, 45};
+    private static final int[] CURRENT = {1, 6, 47};
 
     final int port = Ports.free();
     /** The output of {@code -V}, without the first word. */

@@ -177,13 +177,9 @@ class BinaryProtocolTest {
         talk.exchange(request(0x00, "k"), error(0x00, NOT_FOUND, "Not found"));
     }
 
-    /**
-     * The binary protocol has no negative exptime. The bits of -1 are the largest number, which means a time far in the
-     * future.
-     */
     @ParameterizedTest
-    @CsvSource({"0, true", "2592000, true", "2592001, false", "-1, true", "-2147483648, true"})
-    void anExptimeIsUnsigned(int exptime, boolean lives) {
+    @CsvSource({"0, true", "2592000, true", "2592001, false", "-1, true", "-2, false", "-2147483648, true"})
+    void onlyTheExptimesJustBelowMinusOneAreNegative(int exptime, boolean lives) {
         talk.exchange(store(0x01, "k", 0, exptime, "v", 0), response(0x01, 1));
         talk.exchange(request(0x00, "k"), lives ? hit(0x00, "", 0, "v", 1) : error(0x00, NOT_FOUND, "Not found"));
     }

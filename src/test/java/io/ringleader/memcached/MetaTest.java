@@ -189,8 +189,6 @@ class MetaTest {
                 "ms a 2 Dx;xy|CLIENT_ERROR invalid numeric delta value|mn|MN",
                 "ms a 2 q noreply;xy|CLIENT_ERROR invalid flag|mn|MN",
                 "ms a 2 !;xy|CLIENT_ERROR bad command line format;ERROR|mn|MN",
-                "ms a S2;xy|CLIENT_ERROR bad command line format;ERROR|mn|MN",
-                "ms a -1;xy|CLIENT_ERROR bad command line format;ERROR|mn|MN",
                 "ms a|CLIENT_ERROR bad command line format|mn|MN",
                 "ms a 2 q;xyz|CLIENT_ERROR bad data chunk;CLIENT_ERROR bad command line format|mg a v|VA 2;hi",
                 "md a I|HD|mg a v c|VA 2 c3 X W;hi",

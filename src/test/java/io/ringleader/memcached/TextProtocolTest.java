@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests what the reader makes of each line. The expected results were checked against memcached 1.6.45 unless a test
+ * Tests what the reader makes of each line. The expected results were checked against memcached 1.6.47 unless a test
  * says otherwise.
  */
 class TextProtocolTest {
@@ -75,7 +75,8 @@ class TextProtocolTest {
         row("gat x a\r\n", EXPTIME);
         row("gat 2147483648 a\r\n", "gat a exptime=2147483648", "end");
         row("gat 9223372036854775808 a\r\n", EXPTIME);
-        row("gat -2147483649 a\r\n", EXPTIME);
+        row("gat -2147483649 a\r\n", "gat a exptime=-2147483648", "end");
+        row("gat -9223372036854775809 a\r\n", EXPTIME);
         row("gat x " + K251 + "\r\n", EXPTIME);
         row("gat 0 a " + K251 + "\r\n", FORMAT);
     }
@@ -104,13 +105,13 @@ class TextProtocolTest {
             row(verb + "\r\n", FORMAT);
             row(verb + " a\r\n", FORMAT);
             row(verb + " a 0 0\r\n", FORMAT);
-            row(verb + " a 0 0 noreply\r\n", FORMAT);
-            row(verb + " a 0 0 x" + cas + " noreply\r\nversion\r\n", FORMAT, "version");
-            row(verb + " a 0 0 -1" + cas + "\r\nversion\r\n", FORMAT, "version");
-            row(verb + " a 0 0 +1" + cas + "\r\nversion\r\n", FORMAT, "version");
-            row(verb + " a 0 0 1\t" + cas + "\r\nversion\r\n", FORMAT, "version");
-            row(verb + " a 0 0 2147483646" + cas + "\r\nversion\r\n", FORMAT, "version");
-            row(verb + " a 0 0 000000000001" + cas + "\r\nversion\r\n", FORMAT, "version");
+            row(verb + " a 0 0 noreply\r\n", FORMAT, "close");
+            row(verb + " a 0 0 x" + cas + " noreply\r\nversion\r\n", FORMAT, "close");
+            row(verb + " a 0 0 -1" + cas + "\r\nversion\r\n", FORMAT, "close");
+            row(verb + " a 0 0 +1" + cas + "\r\nversion\r\n", FORMAT, "close");
+            row(verb + " a 0 0 1\t" + cas + "\r\nversion\r\n", FORMAT, "close");
+            row(verb + " a 0 0 2147483646" + cas + "\r\nversion\r\n", FORMAT, "close");
+            row(verb + " a 0 0 000000000001" + cas + "\r\nversion\r\n", FORMAT, "close");
             row(verb + " " + K251 + " 0 0 4" + cas + "\r\nquit\r\nversion\r\n", FORMAT, "version");
             row(verb + " a x 0 4" + cas + "\r\nquit\r\nversion\r\n", FORMAT, "version");
             row(verb + " a -1 0 4" + cas + "\r\nquit\r\nversion\r\n", FORMAT, "version");
@@ -121,6 +122,8 @@ class TextProtocolTest {
             row(verb + " a 0 0 2147483645" + cas + "\r\nversion\r\nversion\r\n", LARGE);
             row(verb + " a 0 0 1" + cas + "\r\nxyversion\r\nversion\r\n", CHUNK, "ERROR", "version");
         }
+        row("ms a S2\r\nversion\r\n", FORMAT, "close");
+        row("ms a -1\r\nversion\r\n", FORMAT, "close");
         row("cas a 0 0 4\r\nquit\r\nversion\r\n", FORMAT, "version");
         row("cas a 0 0 4 noreply\r\nquit\r\nversion\r\n", "version");
         row("cas a 0 0 4 -1\r\nquit\r\nversion\r\n", FORMAT, "version");
@@ -203,7 +206,8 @@ class TextProtocolTest {
         row("touch a +1\r\n", EXPTIME);
         row("touch a 2147483648\r\n", "touch a exptime=2147483648");
         row("touch a 4294967295\r\n", "touch a exptime=-1");
-        row("touch a 000000000001\r\n", EXPTIME);
+        row("touch a 0000000000000000000001\r\n", "touch a exptime=1");
+        row("touch a 00000000000000000000001\r\n", EXPTIME);
         row("touch a noreply\r\n");
     }
 
@@ -215,7 +219,8 @@ class TextProtocolTest {
         row("flush_all 1 2 3\r\n", "flush_all delay=1");
         row(" flush_all 0  \r\n", "flush_all delay=0");
         row("flush_all x\r\n", EXPTIME);
-        row("flush_all 99999999999\r\n", EXPTIME);
+        row("flush_all 99999999999\r\n", "flush_all delay=99999999999");
+        row("flush_all 9223372036854775808\r\n", EXPTIME);
         row("flush_all noreply 5\r\n", EXPTIME);
         row("flush_all HTTP/1\r\n", EXPTIME);
         row("flush_all x noreply\r\n");
