@@ -25,7 +25,7 @@ public final class KeptFiles {
     /** Has the {@link #cluster} of release 1.2.0, whose partitions are closed for a repartition to eight partitions. */
     static final Path CLOSED = RELEASES.resolve("04735056/closed.zip");
 
-    /** Has the cluster of {@link #CLOSED} a little later: node 1 has switched, and node 2 has cut its replicas. */
+    /** Has the {@link #unfinished} cluster of release 1.2.0 a little later, when only node 1 has switched. */
     static final Path SWITCHING = RELEASES.resolve("04735056/switching.zip");
 
     private KeptFiles() {}
@@ -48,7 +48,7 @@ public final class KeptFiles {
 
     /**
      * Returns an archive of the {@link #cluster} in a repartition to eight partitions. All nodes have cut their replicas, but no
-     * node has switched. Releases before 1.3.0 have none.
+     * node has switched. Releases before 1.2.0 have none.
      */
     static Path unfinished(String commit) {
         return RELEASES.resolve(commit).resolve("unfinished.zip");
