@@ -3,6 +3,7 @@ package io.ringleader.lab.sim.workload;
 import static java.util.stream.Collectors.joining;
 
 import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.SimCluster;
@@ -104,8 +105,9 @@ public final class DisturbedBackups {
         }
     }
 
+    /** A proxy that is not ready first holds a command for the default timeout. The check Answers judges the time of each answer. */
     private long patienceMillis() {
-        return 4 * cluster.options().commandTimeoutMillis;
+        return Schema.COMMAND.fallback() + 4 * cluster.options().commandTimeoutMillis;
     }
 
     private Map<String, Content> backUp() {
