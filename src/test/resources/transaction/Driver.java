@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Scanner;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import net.spy.memcached.ConnectionFactoryBuilder;
 import net.spy.memcached.ConnectionFactoryBuilder.Protocol;
 import net.spy.memcached.MemcachedClient;
@@ -28,7 +31,9 @@ public final class Driver {
         Map<String, MemcachedClient> clients = Map.of(
                 "text", connect(Protocol.TEXT, new SerializingTranscoder(), port),
                 "binary", connect(Protocol.BINARY, new SerializingTranscoder(), port),
-                "uncompressed", connect(Protocol.TEXT, neverCompresses, port));
+                "uncompressed", connect(Protocol.TEXT, neverCompresses, port),
+                "cancelled", connect(Protocol.BINARY, new SerializingTranscoder(), port),
+                "impatient", connect(Protocol.TEXT, new SerializingTranscoder(), port, 1_000));
         for (Scanner lines = new Scanner(System.in, UTF_8); lines.hasNextLine(); ) {
             String[] commands = lines.nextLine().split(";");
             MemcachedClient client = clients.get(commands[0]);
@@ -37,24 +42,41 @@ public final class Driver {
                 for (int i = 1; i < commands.length; i++) {
                     call(client, transaction, commands[i].split(" "));
                 }
-                answers.println(transaction.commit());
+                answers.println(
+                        commands[0].equals("cancelled")
+                                ? commitUntilNextLine(transaction, lines)
+                                : transaction.commit());
             } catch (InvocationTargetException e) {
                 answers.println("refused " + e.getCause().getMessage());
             } catch (IllegalArgumentException e) {
                 answers.println("refused");
-            } catch (ExecutionException e) {
+            } catch (ExecutionException | RuntimeException e) {
                 answers.println("failed " + e.getMessage());
             }
         }
     }
 
+    private static String commitUntilNextLine(Transaction transaction, Scanner lines) throws Exception {
+        try (ExecutorService tasks = Executors.newSingleThreadExecutor()) {
+            Future<Boolean> task = tasks.submit(transaction::commit);
+            return lines.nextLine().equals("cancel") && task.cancel(true)
+                    ? "cancelled"
+                    : task.get().toString();
+        }
+    }
+
     private static MemcachedClient connect(Protocol protocol, SerializingTranscoder transcoder, int port)
             throws IOException {
+        return connect(protocol, transcoder, port, 30_000);
+    }
+
+    private static MemcachedClient connect(
+            Protocol protocol, SerializingTranscoder transcoder, int port, int timeoutMillis) throws IOException {
         return new MemcachedClient(
                 new ConnectionFactoryBuilder()
                         .setProtocol(protocol)
                         .setTranscoder(transcoder)
-                        .setOpTimeout(30_000)
+                        .setOpTimeout(timeoutMillis)
                         .setDaemon(true)
                         .build(),
                 List.of(new InetSocketAddress("127.0.0.1", port)));
@@ -66,8 +88,9 @@ public final class Driver {
                     .get();
             return;
         }
+        String name = words[0].equals("wait") ? "waitUpTo" : words[0];
         Method method = Arrays.stream(Transaction.class.getDeclaredMethods())
-                .filter(each -> each.getName().equals(words[0]) && each.getParameterCount() == words.length - 1)
+                .filter(each -> each.getName().equals(name) && each.getParameterCount() == words.length - 1)
                 .findFirst()
                 .orElseThrow();
         Object[] values = new Object[words.length - 1];

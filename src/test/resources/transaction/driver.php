@@ -8,6 +8,7 @@ $options = [
     'text' => [],
     'binary' => [Memcached::OPT_BINARY_PROTOCOL => true],
     'uncompressed' => [Memcached::OPT_COMPRESSION => false],
+    'impatient' => [Memcached::OPT_POLL_TIMEOUT => 1000],
     'prefix' => [Memcached::OPT_PREFIX_KEY => 'app:'],
     'noreply' => [Memcached::OPT_NOREPLY => true],
     'buffer' => [Memcached::OPT_BUFFER_WRITES => true],

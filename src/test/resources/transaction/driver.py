@@ -1,5 +1,7 @@
 """Commits a transaction for each line of the input. TransactionDriver explains the lines."""
+import asyncio
 import json
+import signal
 import sys
 import zlib
 
@@ -29,6 +31,8 @@ CLIENTS = {
     "retrying": lambda: RetryingClient(Client(SERVER)),
     "pickle": lambda: HashClient([SERVER], retry_timeout=0, serde=pickle_serde),  # as in Django
     "impatient": lambda: Client(SERVER, timeout=0.1),
+    "interrupted": lambda: Client(SERVER),
+    "cancelled": lambda: PooledClient(SERVER),
     "prefix": lambda: Client(SERVER, key_prefix=b"app:"),
     "ignore_exc": lambda: HashClient([SERVER], retry_timeout=0, ignore_exc=True),
     "retry_timeout": lambda: HashClient([SERVER]),
@@ -51,6 +55,22 @@ def argument(client, word):
     return data if kind == "bytes" else data.decode()
 
 
+async def commit_until_next_line(transaction):
+    task = asyncio.create_task(transaction.commit_async())
+    if await asyncio.to_thread(input) == "cancel":
+        task.cancel()
+    await asyncio.wait([task])
+    return "cancelled" if task.cancelled() else task.result()
+
+
+def commit(name, transaction):
+    if name == "cancelled":
+        return asyncio.run(commit_until_next_line(transaction))
+    signal.alarm(1 if name == "interrupted" else 0)
+    return transaction.commit()
+
+
+signal.signal(signal.SIGALRM, signal.default_int_handler)
 for line in sys.stdin:
     name, *commands = line.strip().split(";")
     try:
@@ -62,6 +82,6 @@ for line in sys.stdin:
                 client.set(*arguments, noreply=False)
             else:
                 getattr(transaction, verb)(*arguments)
-        print(str(transaction.commit()).lower(), flush=True)
-    except Exception as error:
+        print(str(commit(name, transaction)).lower(), flush=True)
+    except (Exception, KeyboardInterrupt) as error:
         print("refused" if isinstance(error, ValueError) else "failed", repr(error), flush=True)

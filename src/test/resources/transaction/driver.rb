@@ -2,6 +2,7 @@
 
 # Commits a transaction for each line of the input. TransactionDriver explains the lines.
 require 'ringleader'
+require 'timeout'
 
 def argument(client, word)
   kind, text = word.split(':', 2)
@@ -21,18 +22,33 @@ def call(client, transaction, verb, *words)
   transaction.public_send(verb, *arguments, **options)
 end
 
+def commit_until_next_line(transaction)
+  task = Thread.new { transaction.commit }
+  $stdin.gets(chomp: true) == 'cancel' && task.kill.join ? 'cancelled' : task.value
+end
+
+def commit(name, client, transaction)
+  case name
+  when 'quiet' then client.multi { transaction.commit }
+  when 'cancelled' then commit_until_next_line(transaction)
+  when 'interrupted' then Timeout.timeout(1) { transaction.commit }
+  else transaction.commit
+  end
+end
+
 OPTIONS = { 'prefix' => { namespace: 'app' }, 'uncompressed' => { compress: false } }.freeze
+clients = Hash.new do |known, name|
+  known[name] = Dalli::Client.new("127.0.0.1:#{ARGV[0]}", socket_timeout: 30, **OPTIONS.fetch(name, {}))
+end
 
 $stdout.sync = true
 Dalli.logger.level = Logger::FATAL
 $stdin.each_line(chomp: true) do |line|
   name, *commands = line.split(';')
-  client = Dalli::Client.new("127.0.0.1:#{ARGV[0]}", socket_timeout: 30, **OPTIONS.fetch(name, {}))
+  client = clients[name]
   transaction = Ringleader::Transaction.new(client)
   commands.each { |command| call(client, transaction, *command.split) }
-  puts(name == 'quiet' ? client.multi { transaction.commit } : transaction.commit)
-rescue ArgumentError, Dalli::DalliError => e
+  puts commit(name, client, transaction)
+rescue ArgumentError, Dalli::DalliError, Timeout::Error => e
   puts "#{e.is_a?(ArgumentError) ? 'refused' : 'failed'} #{e.message.dump}"
-ensure
-  client.close
 end

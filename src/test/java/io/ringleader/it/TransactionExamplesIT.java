@@ -148,7 +148,7 @@ class TransactionExamplesIT {
                 """;
 
         assertThat(run(PYTHON, code).with(1))
-                .contains("TypeError", "asyncio.to_thread")
+                .contains("TypeError", "commit_async")
                 .doesNotContain("never awaited");
     }
 
@@ -181,7 +181,7 @@ class TransactionExamplesIT {
                 async def main():
                     print(sum(await asyncio.gather(*map(pay, range(8)))))
                 asyncio.run(main())
-                """.formatted(example("transactions.md", PYTHON, "to_thread").strip());
+                """.formatted(example("transactions.md", PYTHON, "commit_async").strip());
 
         assertThat(run(PYTHON, code).with(0).strip()).isEqualTo("5");
         assertThat(plain.get("payee")).contains("5");

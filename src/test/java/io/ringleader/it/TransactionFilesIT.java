@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.it.TransactionDriver.CasId;
 import io.ringleader.lab.common.Await;
-import io.ringleader.lab.common.Children;
 import io.ringleader.lab.common.SocketClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -219,16 +220,70 @@ class TransactionFilesIT {
         TransactionDriver driver = driver(client.language);
 
         driver.send(client.settings, call("wait", 20_000), call("add", "lock", "me", 0, 0));
-        try (SocketClient observer = proxy.connect()) {
-            Await.until(
-                    "the client waits",
-                    Children.PATIENCE,
-                    () -> observer.stats("").get("curr_waiters").equals("1"));
-        }
+        awaitWaiters(1);
         plain.command("delete lock");
 
         assertThat(driver.answer()).isEqualTo("true");
         assertThat(plain.get("lock")).contains("me");
+    }
+
+    /** Gives up long before a wait of a minute ends by itself. */
+    private static void awaitWaiters(int count) throws IOException {
+        try (SocketClient observer = proxy.connect()) {
+            Await.until(
+                    count + " clients wait",
+                    Duration.ofSeconds(20),
+                    () -> observer.stats("").get("curr_waiters").equals(Integer.toString(count)));
+        }
+    }
+
+    private static TransactionDriver waitForTicket(TransactionFiles language, String settings) throws IOException {
+        plain.set("tickets", "0");
+        TransactionDriver driver = driver(language);
+        driver.send(settings, call("wait", 60_000), call("decr", "tickets", 1));
+        return driver;
+    }
+
+    private static void assertNobodyTakesATicket() throws IOException {
+        awaitWaiters(0);
+        plain.command("incr tickets 1");
+        assertThat(plain.get("tickets")).contains("1");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PYTHON", "RUBY", "JAVA"})
+    void aCancelledTaskTakesNoTicket(TransactionFiles language) throws IOException {
+        TransactionDriver driver = waitForTicket(language, "cancelled");
+        awaitWaiters(1);
+
+        driver.sendLine("cancel");
+
+        assertThat(driver.answer()).isEqualTo("cancelled");
+        assertNobodyTakesATicket();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PYTHON", "RUBY", "JAVA"})
+    void theClientOfACancelledTaskServesTheNextTask(TransactionFiles language) throws IOException {
+        TransactionDriver driver = waitForTicket(language, "cancelled");
+        awaitWaiters(1);
+        driver.sendLine("cancel");
+        driver.answer();
+        awaitWaiters(0);
+
+        waitForTicket(language, "cancelled").sendLine("go on");
+        awaitWaiters(1);
+        plain.command("incr tickets 1");
+
+        assertThat(driver.answer()).isEqualTo("true");
+        assertThat(plain.get("tickets")).contains("0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PYTHON, impatient", "PYTHON, interrupted", "PHP, impatient", "RUBY, interrupted", "JAVA, impatient"})
+    void aWaiterThatHasTimedOutTakesNoTicket(TransactionFiles language, String settings) throws IOException {
+        assertThat(waitForTicket(language, settings).answer()).startsWith("failed");
+        assertNobodyTakesATicket();
     }
 
     @ParameterizedTest
