@@ -4,6 +4,7 @@ import static io.ringleader.node.proxies.ProxyTest.allowing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.MemoryDisk;
@@ -94,16 +95,18 @@ class ProxyDiallingTest {
         assertThat(cluster.client(1).value("k")).isNull();
     }
 
-    @Test
-    void aRunningProxyOutwaitsAClusterWithAnotherNameAtItsAddress() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRunningProxyOutwaitsAClusterWithAnotherNameAtItsAddress(boolean namesCluster) {
         OneThreadCluster cluster = allowing(3, options -> options.nodes = 1);
-        SimProxy proxy = new SimProxy(cluster, 1, options -> options.withCluster("orchard"));
+        SimProxy proxy = new SimProxy(cluster, 1, options -> namesCluster ? options.withCluster("orchard") : options);
         TextClient client = proxy.client();
         client.ask(TextClient.set("k", 0, "v"));
         cluster.configure(1, cluster.config().with(Schema.NAME, "staging"));
         MemoryDisk own = cluster.restartEmpty(1);
         cluster.runMillis(10_000);
-        assertThat(logged("it belongs to the cluster staging")).hasSize(1);
+        assertThat(proxy.exitReason()).isEmpty();
+        assertThat(logged("No link")).filteredOn(line -> line.contains("staging")).hasSize(1);
         assertThat(proxy.proxy.facts().refusedLinks()).isZero();
 
         cluster.kill(1);
@@ -112,6 +115,61 @@ class ProxyDiallingTest {
         cluster.start(1);
         proxy.awaitReady();
         assertThat(client.value("k")).isEqualTo("v");
+    }
+
+    /** Node 2 gets the data, and a single node of the cluster staging gets the address of node 1. */
+    private static void giveSeedToStaging(OneThreadCluster cluster) {
+        ClusterConfig single = cluster.options().changed(options -> options.spares = 0);
+        moveToNode2(cluster);
+        cluster.configure(1, single.with(Schema.NAME, "staging"));
+        cluster.restartEmpty(1);
+        cluster.runMillis(15_000);
+    }
+
+    /** A new secret voids the ids of all proxies. */
+    private static void revokeIds(OneThreadCluster cluster) {
+        cluster.kill(2);
+        cluster.configure(2, cluster.configurationOf(2).with(Schema.PEER_SECRET, "a new secret"));
+        cluster.start(2);
+        cluster.runMillis(5_000);
+    }
+
+    @Test
+    void aProxyThatHasLostItsIdDoesNotExitWhileItsSuccessorWouldServeAnotherCluster() {
+        OneThreadCluster cluster = singleWithSpare(19);
+        SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
+        giveSeedToStaging(cluster);
+        revokeIds(cluster);
+
+        assertThat(proxy.exitReason()).isEmpty();
+        assertThat(proxy.proxy.facts().trouble().orElseThrow()).contains("serves no more", "add --cluster orchard");
+        assertThat(proxy.client().ask("get k")).startsWith("SERVER_ERROR").contains("serves no more");
+
+        cluster.kill(1);
+        cluster.runMillis(5_000);
+        assertThat(proxy.exitReason()).as("the other cluster may only restart").isEmpty();
+    }
+
+    @Test
+    void aProxyThatHasLostItsIdExitsWhenTheOtherClusterIsGoneAndAnotherSeedRemains() {
+        OneThreadCluster cluster = singleWithSpare(20);
+        List<HostPort> seeds = List.of(cluster.member(1).client(), cluster.member(2).client());
+        SimProxy proxy = new SimProxy(cluster, 1, seeds, Map.of()).awaitReady();
+        giveSeedToStaging(cluster);
+        revokeIds(cluster);
+        assertThat(proxy.exitReason()).isEmpty();
+
+        cluster.kill(1);
+        cluster.runUntil(() -> proxy.exitReason().isPresent(), 5_000, "the proxy exits");
+    }
+
+    @Test
+    void aProxyThatNamesItsClusterExitsDespiteAnotherClusterAtItsAddress() {
+        OneThreadCluster cluster = singleWithSpare(21);
+        SimProxy proxy = new SimProxy(cluster, 1, options -> options.withCluster("orchard")).awaitReady();
+        giveSeedToStaging(cluster);
+        revokeIds(cluster);
+        assertThat(proxy.exitReason()).isPresent();
     }
 
     @Test
