@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the recipe for TLS in docs/tls.md with real HAProxies. Only addresses and directories are replaced. */
 @Timeout(120)
@@ -106,14 +108,15 @@ class TlsRecipeIT {
     }
 
     /** The cluster has only the first node of the recipe, so the other two tunnels lead nowhere. */
-    @Test
-    void theProxyOfRingleaderServesThroughItsTunnelsAndNeverDialsAroundThem() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {" --only-servers", ""})
+    void theProxyOfRingleaderServesThroughItsTunnelsAndNeverDialsAroundThem(String option) throws IOException {
         ProcessCluster single =
                 ProcessCluster.alone(PROCESSES, Map.of("cluster.allow_proxies", true, "cluster.name", "\"shop\""));
         List<Integer> tlsPorts = List.of(Ports.free(), Ports.free(), Ports.free());
         List<Integer> tunnelPorts = List.of(Ports.free(), Ports.free(), Ports.free());
         String tunnels = blockWith("listen to-node1");
-        String command = blockWith("--only-servers").strip();
+        String command = blockWith("--only-servers").strip().replace(" --only-servers", option);
         for (int node = 1; node <= 3; node++) {
             String tunnel = loopback(tunnelPorts.get(node - 1));
             tunnels = tunnels.replace("127.0.0.1:1144" + node, tunnel)
@@ -142,7 +145,7 @@ class TlsRecipeIT {
                 "the proxy reaches no node",
                 SOON,
                 () -> ProcessProxy.http(http, "/readyz").startsWith("503"));
-        assertThat(log).content().doesNotContain(loopback(single.node(1).clientPort));
+        assertThat(log).content().doesNotContainPattern("(at|link to) " + loopback(single.node(1).clientPort));
     }
 
     private static void assertNoNodeAnswers(String servers) throws IOException {

@@ -106,7 +106,9 @@ class ProxyDiallingTest {
         MemoryDisk own = cluster.restartEmpty(1);
         cluster.runMillis(10_000);
         assertThat(proxy.exitReason()).isEmpty();
-        assertThat(logged("No link")).filteredOn(line -> line.contains("staging")).hasSize(1);
+        assertThat(logged("No link"))
+                .filteredOn(line -> line.contains("staging"))
+                .hasSize(1);
         assertThat(proxy.proxy.facts().refusedLinks()).isZero();
 
         cluster.kill(1);
@@ -153,7 +155,8 @@ class ProxyDiallingTest {
     @Test
     void aProxyThatHasLostItsIdExitsWhenTheOtherClusterIsGoneAndAnotherSeedRemains() {
         OneThreadCluster cluster = singleWithSpare(20);
-        List<HostPort> seeds = List.of(cluster.member(1).client(), cluster.member(2).client());
+        List<HostPort> seeds =
+                List.of(cluster.member(1).client(), cluster.member(2).client());
         SimProxy proxy = new SimProxy(cluster, 1, seeds, Map.of()).awaitReady();
         giveSeedToStaging(cluster);
         revokeIds(cluster);
@@ -235,7 +238,7 @@ class ProxyDiallingTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void onlyTheOptionKeepsAProxyInItsTunnels(boolean onlyServers) {
+    void onlyTheOptionKeepsAProxyInTunnelsOnOtherHosts(boolean onlyServers) {
         OneThreadCluster cluster = allowing(8);
         List<HostPort> tunnels = Stream.of(cluster.leaderOf(0), cluster.otherThan(cluster.leaderOf(0)))
                 .map(node -> new SimBalancer(cluster, node, node).address)
@@ -244,6 +247,48 @@ class ProxyDiallingTest {
                 cluster, 1, tunnels, Map.of(), options -> onlyServers ? options.withOnlyServers() : options);
         OneThreadCluster.setKeys(proxy.client(), 20, i -> "v");
         assertThat(links(proxy)).isEqualTo(onlyServers ? 2 : 3);
+    }
+
+    private static HostPort tunnelOnLoopback(OneThreadCluster cluster, int node) {
+        return new SimBalancer(cluster, node, new HostPort("127.0.0.1", 21_440 + node), node).address;
+    }
+
+    @Test
+    void aProxyNeverDialsAroundTunnelsOnLoopback() {
+        OneThreadCluster cluster = allowing(22);
+        List<HostPort> tunnels = Stream.of(cluster.leaderOf(0), cluster.otherThan(cluster.leaderOf(0)))
+                .map(node -> tunnelOnLoopback(cluster, node))
+                .toList();
+        SimProxy proxy = new SimProxy(cluster, 1, tunnels, Map.of());
+        OneThreadCluster.setKeys(proxy.client(), 20, i -> "v");
+        restartAll(cluster, proxy);
+
+        assertThat(links(proxy)).isEqualTo(2);
+        assertThat(logged("Connected to")).isNotEmpty().allMatch(line -> line.contains(" at 127.0.0.1:2144"));
+        assertThat(logged("so this proxy dials only --servers")).hasSize(1);
+    }
+
+    @Test
+    void aTunnelThatAnswersLateEndsTheLinksAroundIt() {
+        OneThreadCluster cluster = allowing(23);
+        List<HostPort> seeds = List.of(cluster.member(1).client(), new HostPort("127.0.0.1", 21_442));
+        SimProxy proxy = new SimProxy(cluster, 1, seeds, Map.of());
+        awaitLinks(cluster, proxy, 3, 5_000);
+
+        tunnelOnLoopback(cluster, 2);
+        cluster.kill(2);
+        cluster.start(2);
+        cluster.runMillis(5_000);
+
+        assertThat(proxy.proxy.facts().nodes()).isEqualTo(Map.of(1, true, 2, true, 3, false));
+    }
+
+    @Test
+    void theOwnAddressOfANodeOnLoopbackIsNoTunnel() {
+        OneThreadCluster cluster = allowing(24);
+        SimProxy proxy = new SimProxy(cluster, 1, List.of(cluster.member(1).client()), Map.of());
+        awaitLinks(cluster, proxy, 3, 5_000);
+        assertThat(logged("tunnel to")).isEmpty();
     }
 
     @Test

@@ -23,9 +23,14 @@ final class SimBalancer {
     private final Network network;
     private List<HostPort> nodes;
 
+    /** A balancer on another host than the proxy. */
     SimBalancer(SimCluster cluster, int number, Integer... nodes) {
+        this(cluster, number, new HostPort("10.0.2." + number, 11211), nodes);
+    }
+
+    SimBalancer(SimCluster cluster, int number, HostPort address, Integer... nodes) {
         this.cluster = cluster;
-        address = new HostPort("127.0.2." + number, 11211);
+        this.address = address;
         leadTo(nodes);
         VirtualProcess process = cluster.world().process("balancer" + number);
         network = process.network(process.loop("balancer", 50_000), 1 << 20);
