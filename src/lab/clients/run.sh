@@ -137,7 +137,7 @@ await open "$port" ''
 mkdir -p "$work/data/guarded"
 echo "$MEMCACHE_USERNAME:$MEMCACHE_PASSWORD" >"$work/data/guarded/users"
 {
-    printf '[cluster]\nname = "guarded"\npartitions = 8\nauth_file = "users"\n'
+    printf '[cluster]\nname = "guarded"\npartitions = 8\nauth_file = "users"\npeer_secret = "only for this test"\n'
     for node in 1 2 3; do
         printf '[[node]]\nid = %d\nclient = "127.0.0.1:%d"\n' $node $((guarded + node - 1))
         printf 'peer = "127.0.0.1:%d"\ndata = "node%d"\n' $((guarded + node + 999)) $node

@@ -27,6 +27,11 @@ public record Listening(List<HostPort> clients, HostPort peer, Optional<LocalSoc
         return clients.stream().map(HostPort::toString).collect(Collectors.joining(","));
     }
 
+    /** Returns whether clients can use only a unix socket, and its mode keeps some users out. */
+    boolean isPrivate() {
+        return clients.isEmpty() && socket.filter(LocalSocket::isPrivate).isPresent();
+    }
+
     /**
      * A unix socket.
      *
@@ -42,6 +47,12 @@ public record Listening(List<HostPort> clients, HostPort peer, Optional<LocalSoc
 
         /** Only for the owner, as in memcached. */
         static final int DEFAULT_MODE = 0700;
+
+        private static final int OTHERS_MAY_WRITE = 0002;
+
+        private boolean isPrivate() {
+            return (mode & OTHERS_MAY_WRITE) == 0;
+        }
 
         /** The mode in octal digits. */
         public String modeText() {

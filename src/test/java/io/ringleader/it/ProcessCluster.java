@@ -26,6 +26,8 @@ final class ProcessCluster {
     static final int PARTITIONS = 8;
     /** The value of a setting that the file does not have. */
     static final String UNSET = "";
+    /** A value for {@code cluster.peer_secret}. */
+    static final String SECRET = "\"the secret of the tests\"";
     /** The limit for processes to start and elect leaders while the machine is busy with other work. */
     private static final Duration READY = Duration.ofSeconds(60);
 
@@ -137,7 +139,8 @@ final class ProcessCluster {
     static ProcessCluster startedWithUsers(Processes processes, String users) throws IOException {
         ProcessCluster cluster = new ProcessCluster(processes, Map.of());
         Files.writeString(cluster.directory.resolve("users.txt"), users);
-        cluster.writeConfig(cluster.config, Map.of("cluster.auth_file", "\"users.txt\""));
+        cluster.writeConfig(
+                cluster.config, Map.of("cluster.auth_file", "\"users.txt\"", "cluster.peer_secret", SECRET));
         String[] first = users.split("[:\n]");
         cluster.nodes.forEach(node -> node.withUser(first[0], first[1]));
         return cluster.start();

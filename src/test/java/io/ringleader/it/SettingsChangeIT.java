@@ -145,6 +145,7 @@ class SettingsChangeIT {
     void loginsAreTurnedOnWithoutAnOutage() throws Exception {
         cluster = ProcessCluster.started(processes, settings);
         Files.writeString(cluster.directory.resolve("users.txt"), "ann:apple\n");
+        write("cluster.allow_unauthenticated_peers", "true");
         write("cluster.auth_file", "\"users.txt\"");
         write("cluster.allow_unauthenticated_clients", "true");
         restartEachNodeUnderLoad();

@@ -61,6 +61,10 @@ public final class CheckCommand extends Subcommand {
                         plural(config.replicas()));
         printNodes(config, ring);
         config.nodes().forEach(this::printListening);
+        if (config.wouldLeakAtPeerPort()) {
+            out().printf(
+                            "%nThe node opens no peer port, because it has no peer_secret. To add nodes, restart it with a secret.%n");
+        }
         out().println();
         UsableMemory.describe(config.ringRecord()).forEach(out()::println);
         out().printf(
