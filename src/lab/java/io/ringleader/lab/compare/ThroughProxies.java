@@ -31,11 +31,15 @@ final class ThroughProxies extends SeparateTable {
         }
 
         boolean suits(Candidate system) {
-            if (system instanceof ProxiedCluster proxied) {
-                return !usesUnixSocket || proxied.socket != null;
+            if (usesUnixSocket || equals(HUGE)) {
+                return system instanceof ProxiedCluster proxied && proxied.hasOneProxy();
             }
-            // The large values only measure the memory of a proxy.
-            return !usesUnixSocket && (system instanceof Twemproxy || !equals(LARGE));
+            return !measuresMemory() || system instanceof ProxiedCluster || system instanceof Twemproxy;
+        }
+
+        /** Loads with large values only measure the memory of a proxy. */
+        boolean measuresMemory() {
+            return valueMaxBytes > Load.VALUE_BYTES;
         }
     }
 
@@ -48,8 +52,9 @@ final class ThroughProxies extends SeparateTable {
     private static final Traffic STEADY_SETS = new Traffic(60, 0, 2_000, Load.VALUE_BYTES);
     private static final Traffic MIX = new Traffic(60, 0.9, 0, Load.VALUE_BYTES);
     private static final Traffic UNIX_MIX = new Traffic(60, 0.9, 0, Load.VALUE_BYTES, true);
-    /** This load comes last, because it replaces the values that the gets read. */
     private static final Traffic LARGE = new Traffic(200, 0.5, 0, 20_000);
+    /** All values have the largest size. They outlive young collections, so this load shows whether old garbage piles up. */
+    private static final Traffic HUGE = new Traffic(200, 0.8, 0, 100_000);
 
     private static final List<Line> LINES = List.of(
             new Line(new Row(PREFIX + "sets of 60 waiting clients", "per second", true), SETS, Turn::perSecond),
@@ -61,6 +66,10 @@ final class ThroughProxies extends SeparateTable {
             new Line(
                     new Row(PREFIX + "peak memory of a proxy, 200 clients, up to 20 KB", "MiB", false),
                     LARGE,
+                    Turn::peakMiB),
+            new Line(
+                    new Row(PREFIX + "peak memory of a proxy, 200 clients, 100 KB", "MiB", false),
+                    HUGE,
                     Turn::peakMiB));
 
     static final List<Row> ROWS = LINES.stream().map(Line::row).toList();
@@ -90,6 +99,8 @@ final class ThroughProxies extends SeparateTable {
 
     @Override
     void measure(int rounds) throws IOException, InterruptedException, BenchException {
+        List<Traffic> loads = lines.stream().map(Line::traffic).distinct().toList();
+        systems.removeIf(system -> loads.stream().noneMatch(traffic -> traffic.suits(system)));
         for (Candidate system : systems) {
             turns.start(system);
             ReadModes.load(system.storing(KEYS, Load.VALUE_BYTES, true));
@@ -98,9 +109,11 @@ final class ThroughProxies extends SeparateTable {
                     .toList();
             turns.warmUp(system, warming, traffic -> ReadModes.load(options(system, traffic, 1)));
         }
-        List<Traffic> loads = lines.stream().map(Line::traffic).distinct().toList();
-        measureInTurn(loads.stream().filter(traffic -> !traffic.equals(LARGE)).toList(), rounds);
+        measureInTurn(
+                loads.stream().filter(traffic -> !traffic.measuresMemory()).toList(), rounds);
+        // These loads come last, because they replace the values that the gets read. The peak of memory never falls.
         measureInTurn(loads.stream().filter(LARGE::equals).toList(), rounds);
+        measureInTurn(loads.stream().filter(HUGE::equals).toList(), rounds);
     }
 
     /** A system gets all loads of a round one after the other, so that its rows can be compared, too. */
@@ -131,7 +144,7 @@ final class ThroughProxies extends SeparateTable {
                 nodes.end();
             }
         });
-        double peakMiB = traffic.equals(LARGE) ? peakMiB(system) : 0;
+        double peakMiB = traffic.measuresMemory() ? peakMiB(system) : 0;
         return new Turn(result.perSecond(), nodes.seconds() * 1e6 / (result.perSecond() * seconds), peakMiB);
     }
 
@@ -154,9 +167,9 @@ final class ThroughProxies extends SeparateTable {
                         system.protocol,
                         traffic.usesUnixSocket ? List.of(((ProxiedCluster) system).socket) : system.servers)
                 .connections(traffic.clients, 1)
-                .keys(KEYS)
-                .valueBytes(Load.VALUE_BYTES, traffic.valueMaxBytes)
-                .preload(traffic.equals(LARGE))
+                .keys(traffic.equals(HUGE) ? HUGE.clients : KEYS)
+                .valueBytes(traffic.equals(HUGE) ? HUGE.valueMaxBytes : Load.VALUE_BYTES, traffic.valueMaxBytes)
+                .preload(traffic.measuresMemory())
                 .getRatio(traffic.getRatio)
                 .ratePerSecond(traffic.rate)
                 .seconds(Turns.LEAD_IN_SECONDS, forSeconds)
