@@ -27,11 +27,13 @@ import io.ringleader.store.item.ItemRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /** Reads the data directory of a stopped node. Changes nothing in it. This class is not thread-safe. */
 public class StoppedNode implements Closeable {
@@ -180,7 +182,7 @@ public class StoppedNode implements Closeable {
      * its configuration, so the terms of its entries say nothing about how new they are.
      */
     public boolean mayHaveForked(int partition, List<StoppedNode> nodes) {
-        return isReverted(partition, nodes) && voters(partition).servers().equals(List.of(serverOf(partition)));
+        return isReverted(partition, nodes) && isOnlyReplica(partition);
     }
 
     /**
@@ -290,20 +292,53 @@ public class StoppedNode implements Closeable {
     }
 
     /**
-     * Returns the present time of the partition, if the node has noted it by this clock at the end of its log; otherwise 0.
+     * Returns the present time of the partition, by the notes of the node; 0 if no note holds for the end of its log.
+     * After a reboot, the wall clock counts only if this is the only replica.
      *
      * @param store a state that this node has loaded
      */
     public long notedMillis(PartitionStore store, Clock clock) {
-        End end = end(store.partition());
-        ClockFile.Position last = new ClockFile.Position(end.index(), end.term(), store.stateTimeMillis());
-        return clockFile.stream()
-                .flatMap(file -> file.notesFor(seen.cluster().clusterId(), clock).stream())
+        int partition = store.partition();
+        ClockFile.Times times = clockFile
+                .map(file -> file.timesFor(
+                        seen.cluster().clusterId(),
+                        partitions(),
+                        clock,
+                        each -> each == partition && isOnlyReplica(partition)))
+                .orElse(ClockFile.Times.NONE);
+        List<End> ends = entriesSinceLastStamp(partition);
+        LongStream ofEntries = times.notes().stream()
                 .filter(note ->
-                        note.partition() == store.partition() && note.position().equals(last))
-                .mapToLong(note -> Math.floorDiv(clock.monotonicNanos(), Clock.NANOS_PER_MILLI) + note.aheadMillis())
-                .findFirst()
+                        note.partition() == partition && note.position().stampMillis() == store.stateTimeMillis())
+                .filter(note -> ends.contains(
+                        new End(note.position().term(), note.position().index())))
+                .mapToLong(ClockFile.Note::aheadMillis);
+        LongStream ofTerms = times.floors().stream()
+                .filter(floor ->
+                        floor.partition() == partition && ends.stream().anyMatch(end -> end.term() == floor.term()))
+                .mapToLong(ClockFile.Floor::aheadMillis);
+        return LongStream.concat(ofEntries, ofTerms)
+                .map(aheadMillis -> Math.floorDiv(clock.monotonicNanos(), Clock.NANOS_PER_MILLI) + aheadMillis)
+                .max()
                 .orElse(0);
+    }
+
+    private boolean isOnlyReplica(int partition) {
+        return voters(partition).servers().equals(List.of(serverOf(partition)));
+    }
+
+    /** Returns the last entry with a time stamp, or else the last entry of the snapshot, and all later entries. */
+    private List<End> entriesSinceLastStamp(int partition) {
+        PersistentState group = seen.groups().get(partition);
+        List<End> ends = new ArrayList<>();
+        for (Entry entry : group.entries().reversed()) {
+            ends.add(new End(entry.term(), entry.index()));
+            if (entry.type() == EntryType.COMMANDS) {
+                return ends;
+            }
+        }
+        ends.add(new End(group.snapshot().term(), group.snapshot().index()));
+        return ends;
     }
 
     /**

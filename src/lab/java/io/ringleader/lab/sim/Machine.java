@@ -138,8 +138,9 @@ final class Machine {
         starts++;
         if (clock.hasJumped()) {
             ClockFile.read(disk.copy(0))
-                    .filter(file -> clock.monotonicOrigin().equals(Optional.of(file.origin())))
-                    .ifPresent(file -> clock.onStart(file.monotonicNanos()));
+                    .map(ClockFile::taken)
+                    .filter(noted -> noted.isBefore(clock))
+                    .ifPresent(noted -> clock.onStart(noted.monotonicNanos()));
         }
         process = world.process(host, clock::trueNanosOf);
         process.clock = clock;
@@ -177,6 +178,22 @@ final class Machine {
                 shutdown,
                 restart,
                 observers);
+    }
+
+    /** Called when the node has started. Only with one replica may a wall clock end items early, and only after a reboot. */
+    void onStarted(Collection<Machine> all) {
+        if (node.ring().filter(ring -> ring.replicas() == 1).isEmpty()) {
+            return;
+        }
+        Set<Integer> alone = new HashSet<>(rafts.keySet());
+        alone.removeIf(
+                partition -> rafts.get(partition).configuration().servers().size() != 1);
+        Optional<ClockFile.Moment> noted = ClockFile.read(disk.copy(0)).map(ClockFile::taken);
+        if (!alone.isEmpty() && noted.isPresent() && !noted.get().isBefore(clock)) {
+            all.stream()
+                    .filter(writer -> writer.clock.hadOrigin(noted.get().origin()))
+                    .forEach(writer -> clock.onStartAfterReboot(noted.get(), writer.clock, alone::contains));
+        }
     }
 
     /** Returns the name of the thread that runs this loop. With fewer than three threads, loops share a thread. */

@@ -1,9 +1,11 @@
 package io.ringleader.lab.sim;
 
 import io.ringleader.loop.Clock;
+import io.ringleader.storage.ClockFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /**
  * The two clocks of one machine. Both can run too fast or too slow. The monotonic clock stands still while the machine
@@ -20,11 +22,14 @@ public final class MachineClock implements Clock {
     /** A running node counts at most this much of each jump, see docs/guarantees.md. */
     private static final long COUNTED_JUMP_MILLIS = 3_000;
 
+    /** A node counts at most this much of a reboot, see docs/guarantees.md. */
+    private static final long COUNTED_REBOOT_MILLIS = 86_400_000;
+
     /** A jump of the monotonic clock, and the reading before the jump. */
     private record Jump(long fromNanos, long millis) {}
 
-    /** At this true time, the time of a partition may have leapt ahead by this much. */
-    private record Leap(long atNanos, long millis) {}
+    /** At this true time, the time of these partitions may have leapt ahead by this much. */
+    private record Leap(long atNanos, long millis, IntPredicate partitions) {}
 
     /** The clock has run at this rate between two true times. */
     private record FastRun(long fromNanos, long toNanos, double rate) {
@@ -56,6 +61,9 @@ public final class MachineClock implements Clock {
     private final VirtualWorld world;
     private final List<Watch> watches = new ArrayList<>();
     private final List<Jump> jumpsSinceBoot = new ArrayList<>();
+    /** Includes the reboots. */
+    private final List<Jump> allJumps = new ArrayList<>();
+
     private final List<Leap> leaps = new ArrayList<>();
     private final List<FastRun> fastRuns = new ArrayList<>();
     private final String machine;
@@ -89,6 +97,7 @@ public final class MachineClock implements Clock {
     /** Gives the monotonic clock another origin. No process may run. */
     void reboot() {
         reboots++;
+        allJumps.add(new Jump(monotonicNanos(), REBOOT_NANOS / NANOS_PER_MILLI));
         aheadNanos += REBOOT_NANOS;
         jumpsSinceBoot.clear();
     }
@@ -98,8 +107,46 @@ public final class MachineClock implements Clock {
         jumpsSinceBoot.stream().filter(jump -> jump.fromNanos >= notedNanos).forEach(jump -> leap(jump.millis));
     }
 
+    /**
+     * Called when a node starts after a reboot, and has the only replicas of these partitions. The node cannot tell the error of
+     * the wall clock from the time of its stop.
+     *
+     * @param noted the moment of the node's last note
+     * @param notedBy the clock that has shown this moment
+     */
+    void onStartAfterReboot(ClockFile.Moment noted, MachineClock notedBy, IntPredicate partitions) {
+        long errorMillis = skewMillis(wallMillis(), monotonicNanos())
+                - notedBy.skewMillis(noted.wallMillis(), noted.monotonicNanos());
+        if (errorMillis > 0) {
+            leaps.add(new Leap(world.elapsedNanos(), Math.min(errorMillis, COUNTED_REBOOT_MILLIS), partitions));
+        }
+    }
+
+    /** Returns how far the wall clock was ahead of the monotonic clock without its jumps, given a reading of both clocks. */
+    private long skewMillis(long wallMillis, long monotonicNanos) {
+        long jumpedMillis = allJumps.stream()
+                .filter(jump -> jump.fromNanos < monotonicNanos)
+                .mapToLong(Jump::millis)
+                .sum();
+        return wallMillis - ((monotonicNanos - world.startNanos()) / NANOS_PER_MILLI - jumpedMillis);
+    }
+
+    /** Returns whether this clock has or had this origin. */
+    boolean hadOrigin(String origin) {
+        return origin.endsWith(" of " + machine);
+    }
+
     private void leap(long millis) {
-        leaps.add(new Leap(world.elapsedNanos(), millis));
+        leaps.add(new Leap(world.elapsedNanos(), millis, _ -> true));
+    }
+
+    /** Returns by how much this clock may have made the time of this partition leap ahead so far. */
+    long leaptMillisOf(int partition) {
+        long millis = 0;
+        for (Leap leap : leaps) {
+            millis += leap.partitions.test(partition) ? leap.millis : 0;
+        }
+        return millis;
     }
 
     /** Returns by how much this clock may have made the time of a partition leap ahead before this true time. */
@@ -179,6 +226,7 @@ public final class MachineClock implements Clock {
     /** Lets the monotonic clock jump ahead, as when a virtual machine is moved. */
     public void jumpAhead(long millis) {
         jumpsSinceBoot.add(new Jump(monotonicNanos(), millis));
+        allJumps.add(jumpsSinceBoot.getLast());
         aheadNanos += millis * NANOS_PER_MILLI;
         leap(COUNTED_JUMP_MILLIS);
     }
@@ -189,7 +237,7 @@ public final class MachineClock implements Clock {
         return watch;
     }
 
-    long offsetMillis() {
+    public long offsetMillis() {
         return offsetMillis;
     }
 

@@ -5,6 +5,7 @@ import io.ringleader.cli.backup.StoppedCluster;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.RingRecord;
 import io.ringleader.node.persist.NodesFile;
+import io.ringleader.storage.ClockFile;
 import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.wal.LogPositions;
@@ -52,19 +53,29 @@ public record MachineSnapshot(
 
     /** Reads a copy of the node's disk, as if the node was killed at this moment. */
     public static StoppedNode read(SimCluster cluster, int node) throws IOException {
+        return read(cluster, node, cluster.disk(node).copy(0));
+    }
+
+    private static StoppedNode read(SimCluster cluster, int node, MemoryDisk copy) throws IOException {
         return new StoppedNode(
-                Path.of(SimCluster.host(node)),
-                cluster.disk(node).copy(0),
-                cluster.config().name(),
-                () -> {},
-                false);
+                Path.of(SimCluster.host(node)), copy, cluster.config().name(), () -> {}, false);
+    }
+
+    /** The command {@code backup} would compare the simulated clocks in the notes with the real clocks. */
+    private static StoppedNode readWithoutNotes(SimCluster cluster, int node) throws IOException {
+        MemoryDisk copy = cluster.disk(node).copy(0);
+        if (copy.exists(ClockFile.NAME)) {
+            copy.delete(ClockFile.NAME);
+        }
+        return read(cluster, node, copy);
     }
 
     /** Returns the command {@code backup --data} for copies of the disks of these nodes. */
     public static StoppedCluster stopped(SimCluster cluster, List<Integer> nodes, int beforeFlush) {
         List<Path> names =
                 nodes.stream().map(node -> Path.of(SimCluster.host(node))).toList();
-        return new StoppedCluster(names, beforeFlush, name -> read(cluster, nodes.get(names.indexOf(name))));
+        return new StoppedCluster(
+                names, beforeFlush, name -> readWithoutNotes(cluster, nodes.get(names.indexOf(name))));
     }
 
     /** Returns whether the disk of another node has the log end of a later state of the log. */

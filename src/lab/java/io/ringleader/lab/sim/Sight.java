@@ -55,6 +55,7 @@ public enum Sight {
     CRASH_WITH_LOCKS("locks: all nodes crashed while a transaction held locks"),
     ITEM_EXPIRED("times to live: an item ended when it should"),
     STOP_COUNTED("times to live: an item ended while all nodes were stopped"),
+    REBOOT_COUNTED("times to live: an item ended while the machine of its only replica rebooted"),
     BACKUP("backup: one was made while the cluster served"),
     BACKUP_OF_DISKS("backup: one was made from the disks"),
     FLUSH_UNDONE("backup: one had the state before the last flush, from the trash"),

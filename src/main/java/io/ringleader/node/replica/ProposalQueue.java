@@ -134,6 +134,9 @@ final class ProposalQueue {
     void timeKnown(long term) {
         timeKnownAtIndex = term == timeKnownInTerm ? timeKnownAtIndex : raft.lastIndex();
         timeKnownInTerm = term;
+        if (raft.isLeader() && knowsTime()) {
+            times.leads(partition, term);
+        }
     }
 
     /**

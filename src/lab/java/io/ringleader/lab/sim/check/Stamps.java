@@ -12,12 +12,14 @@ import io.ringleader.raft.StepObserver;
 import io.ringleader.store.command.CommandBatch;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 
 /**
  * Requires that the time stamps in a log never advance faster than the true time, counted from any earlier command, and
  * that a leader loses no time except for the delays of entries. So the check finds a wrong time even if no item or hold
- * happens to end meanwhile. All monotonic clocks must be right.
+ * happens to end meanwhile. All monotonic clocks must be right. A wrong wall clock may advance the stamps only at the reboot
+ * of a partition's only replica.
  */
 public final class Stamps implements NodeObserver {
     /** Each leader may gain a millisecond by rounding. */
@@ -34,18 +36,23 @@ public final class Stamps implements NodeObserver {
     }
 
     private final LongSupplier trueMillis;
+    private final IntToLongFunction jumpedMillis;
     private final boolean mayPause;
     private final Map<Position, Time> times = new HashMap<>();
 
-    /** @param mayPause whether nodes may stand still, and lose this time */
-    public Stamps(LongSupplier trueMillis, boolean mayPause) {
+    /**
+     * @param jumpedMillis by partition: the errors of wall clocks that it may have counted so far
+     * @param mayPause whether nodes may stand still, and lose this time
+     */
+    public Stamps(LongSupplier trueMillis, IntToLongFunction jumpedMillis, boolean mayPause) {
+        this.jumpedMillis = jumpedMillis;
         this.mayPause = mayPause;
         this.trueMillis = trueMillis;
     }
 
     @Override
     public NodeObserver afterRepartition() {
-        return new Stamps(trueMillis, mayPause);
+        return new Stamps(trueMillis, jumpedMillis, mayPause);
     }
 
     @Override
@@ -77,14 +84,16 @@ public final class Stamps implements NodeObserver {
         if (PartitionTimes.hasStamp(entry)) {
             long stampMillis = Math.max(time.stampMillis, stampOf(entry));
             long leadMillis = stampMillis - trueMillis.getAsLong();
+            long unexcusedMillis = leadMillis - jumpedMillis.applyAsLong(partition);
             boolean hasCommands = CommandBatch.commandCount(entry.bytes(), entry.offset()) > 0;
 
-            if (leadMillis - ROUNDING_MILLIS > time.leadMillis) {
-                throw new SimulationFailure("The time jumps ahead: " + (leadMillis - time.leadMillis) + " ms at " + at);
+            if (unexcusedMillis - ROUNDING_MILLIS > time.leadMillis) {
+                throw new SimulationFailure(
+                        "The time jumps ahead: " + (unexcusedMillis - time.leadMillis) + " ms at " + at);
             } else if (hasCommands && leadMillis + START_MILLIS < leastMillis) {
                 throw new SimulationFailure("A leader loses time: " + (leastMillis - leadMillis) + " ms at " + at);
             }
-            time = new Time(stampMillis, hasCommands ? Math.min(leadMillis, time.leadMillis) : time.leadMillis);
+            time = new Time(stampMillis, hasCommands ? Math.min(unexcusedMillis, time.leadMillis) : time.leadMillis);
         }
         times.put(at, time);
     }

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Clients that store items with a time to live, in {@linkplain TimedWrite all possible ways}. No item may expire early, even if wall clocks are
- * wrong.
+ * Clients that store items with a time to live, in {@linkplain TimedWrite all possible ways}. An item may expire early
+ * only by {@linkplain SimCluster#gainedNanos what the clocks have gained} during its life.
  *
  * <p>An item may live too long for two reasons. The time of its partition stands still while no majority of the
  * replicas is up and awake. And after a restart, this time may go back by up to a minute.
