@@ -283,7 +283,7 @@ class TwoPhaseCommitTest {
         TransactionPlan plan = new TransactionPlan();
         plan.addToRun(0, out -> CommandWriter.flushAll(out, 0), true, 0);
         List<String> failures = new ArrayList<>();
-        side.coordinator.begin(plan, new Coordinator.Client() {
+        Coordinator.Client outcome = new Coordinator.Client() {
             @Override
             public void onVerdict(byte verdict, byte[] refusedKey) {
                 failures.add("a verdict");
@@ -293,7 +293,8 @@ class TwoPhaseCommitTest {
             public void onFailure(Failure failure) {
                 failures.add(failure.text());
             }
-        });
+        };
+        side.coordinator.begin(plan, outcome, side.services.clock().monotonicNanos());
         side.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS);
         assertThat(failures).singleElement().asString().startsWith("not applied: busy");
     }
