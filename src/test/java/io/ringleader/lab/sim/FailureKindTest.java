@@ -112,7 +112,6 @@ class FailureKindTest {
         assertThat(outcome.toString()).contains("FAILED, SAFETY", "Also TIMING, An answer is late");
     }
 
-    @Tag("slow")
     @Tag("check")
     @Test
     void aSeedWithAKnownFaultPassesAndGoesOnThroughTheCheckOfLinearizability() {

@@ -1,12 +1,13 @@
 package io.ringleader.lab.sim.check;
 
 import io.ringleader.lab.sim.FailureKind;
-import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.fault.Fault;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.fault.Trouble;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The faults of the product that are known, but not repaired yet. Each entry recognises its fault by the cause, so that it hides
@@ -23,7 +24,7 @@ public enum KnownFault {
             return delay instanceof Delay.NoService outage
                     && !outage.answers().isEmpty()
                     && outage.answers().stream().allMatch(each -> FailureKind.ofAnswer(each) == FailureKind.LIVENESS)
-                    && outage.partitions().stream()
+                    && outage.leaders().keySet().stream()
                             .noneMatch(each ->
                                     slowLinksOfLeader(each, outage, scene).isEmpty());
         }
@@ -31,7 +32,7 @@ public enum KnownFault {
         @Override
         void relieve(Delay delay, Scene scene) {
             Delay.NoService outage = (Delay.NoService) delay;
-            List<Trouble> slow = outage.partitions().stream()
+            List<Trouble> slow = outage.leaders().keySet().stream()
                     .flatMap(each -> slowLinksOfLeader(each, outage, scene).stream())
                     .toList();
             scene.heal(slow::contains);
@@ -54,14 +55,14 @@ public enum KnownFault {
     /** Removes the cause of a delay that this fault explains, if the run could not go on otherwise. */
     void relieve(Delay delay, Scene scene) {}
 
-    /** Returns nothing if the leader is in the healthy majority. */
+    /** The slow leader may have stepped down, or have been elected, while the commands waited. Leaders in the core do not count. */
     private static List<Trouble> slowLinksOfLeader(int partition, Delay.NoService outage, Scene scene) {
-        SimCluster cluster = scene.cluster();
-        int leader = cluster.leaderOf(partition);
+        List<Integer> leaders = Stream.of(
+                        outage.leaders().get(partition), scene.cluster().leaderOf(partition))
+                .filter(leader -> !outage.core().contains(leader))
+                .toList();
         return scene.harm().stream()
-                .filter(trouble -> !outage.core().contains(leader)
-                        && trouble.is(Fault.Trait.SLOW_LINK)
-                        && trouble.nodes.contains(leader))
+                .filter(trouble -> trouble.is(Fault.Trait.SLOW_LINK) && !Collections.disjoint(trouble.nodes, leaders))
                 .toList();
     }
 

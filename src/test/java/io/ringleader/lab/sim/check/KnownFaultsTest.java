@@ -10,13 +10,17 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Faults;
+import io.ringleader.lab.sim.fault.Hit;
 import io.ringleader.lab.sim.fault.Scene;
+import io.ringleader.lab.sim.fault.Trouble;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +33,7 @@ class KnownFaultsTest {
     private final SimCluster cluster =
             new SimCluster(1, new ClusterOptions()).start().awaitLeaders();
     private final Scene scene = new Scene(cluster);
+    private final Faults faults = Faults.none(new Random(1));
     private final KnownFaults known = new KnownFaults(scene);
     private final Answers answers = new Answers(scene, known, new Answers.Load(true, 0, false, 1), node -> {});
     private final TextClient.Listener judge = answers.at(1);
@@ -92,7 +97,6 @@ class KnownFaultsTest {
 
     /** Makes a link slow, and returns a partition whose leader is at one end. */
     private int slowDownALeader() {
-        Faults faults = Faults.none(new Random(1));
         faults.addNarrowLinks(1_000_000_000);
         faults.begin(scene, new Coverage());
         faults.strikeForEver();
@@ -109,7 +113,9 @@ class KnownFaultsTest {
     }
 
     private void reportOutage(int partition, Set<Integer> core, String answer) {
-        known.failUnlessKnown(new Delay.NoService(core, Set.of(partition), List.of(answer)), "No service");
+        known.failUnlessKnown(
+                new Delay.NoService(core, Map.of(partition, cluster.leaderOf(partition)), List.of(answer)),
+                "No service");
     }
 
     @Test
@@ -119,6 +125,25 @@ class KnownFaultsTest {
 
         assertThat(known.met()).containsExactly(KnownFault.SLOW_LEADER);
         assertThat(scene.harm()).isEmpty();
+    }
+
+    @Tag("check")
+    @Test
+    void theCheckOfProgressMeetsARealSlowLeaderAndThenSeesProgress() {
+        slowDownALeader();
+        Hit hit = scene.harm().getFirst().hit;
+        while (scene.harm().stream().map(link -> link.nodes).distinct().count() < 2) {
+            faults.strikeForEver(hit.fault(), List.of(hit.node()));
+        }
+        // The probes are the only load, so the links must be narrower than in a run.
+        for (Trouble link : scene.harm()) {
+            cluster.world()
+                    .limitLink(SimCluster.host(link.nodes.getFirst()), SimCluster.host(link.nodes.getLast()), 25_000);
+        }
+
+        new Progress(scene, known, 0, true, () -> {}).healCore();
+
+        assertThat(known.met()).containsExactly(KnownFault.SLOW_LEADER);
     }
 
     @Test
