@@ -77,7 +77,10 @@ public final class DisturbedBackups {
         TextClient client = cluster.client(server);
         String sets =
                 keys.stream().map(key -> TextClient.set(key, 0, "1") + "\r\n").collect(joining());
-        if (client.ask(TextClient.transaction(sets)).equals("STORED")) {
+        List<String> stored = new ArrayList<>();
+        client.send(TextClient.transaction(sets), stored::add);
+        cluster.runUntil(() -> !stored.isEmpty(), patienceMillis(), "the transaction before a flush is answered");
+        if (stored.contains("STORED")) {
             delayOneLeader(server);
             List<String> answers = new ArrayList<>();
             client.send("flush_all " + delaySeconds, answers::add);
