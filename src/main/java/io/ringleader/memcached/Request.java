@@ -40,6 +40,8 @@ public final class Request implements Encodable {
      * item has a certain cas id.
      */
     boolean isSet;
+    /** The command for a classic set: {@link Op#SET} or {@link Op#SET_OR_REMOVE}. */
+    byte setOp = Op.SET;
     /** The meta command; null for other commands. */
     MetaCommand meta;
     /** A key that was decoded from base64; null if the key in the buffer was not encoded. */
@@ -67,6 +69,7 @@ public final class Request implements Encodable {
         noreply = false;
         isOfOperator = false;
         isSet = newOp == Operation.SET;
+        setOp = Op.SET;
         meta = null;
         decodedKey = null;
         itemCommand = null;
@@ -254,7 +257,8 @@ public final class Request implements Encodable {
             case GET, GETS -> CommandWriter.get(out, buffer, key, keyLength);
             case GAT, GATS -> CommandWriter.withNumber(out, Op.GAT, buffer, key, keyLength, exptime);
             case SET ->
-                CommandWriter.set(out, buffer, key, keyLength, clientFlags, exptime, buffer, value, valueLength);
+                CommandWriter.store(
+                        out, setOp, buffer, key, keyLength, clientFlags, exptime, buffer, value, valueLength);
             case ADD ->
                 CommandWriter.store(
                         out, Op.ADD, buffer, key, keyLength, clientFlags, exptime, buffer, value, valueLength);

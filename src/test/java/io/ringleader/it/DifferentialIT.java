@@ -29,6 +29,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  * shows a difference, and prints it in the notation of {@link CommandScript}. Put this script into a file of
  * src/test/resources/differential, and every later build runs it again.
  *
+ * <p>The reference is the newest release of memcached, see {@link OlderMemcached}. Debian has an older release, so build the newest from its
+ * source, and name it: {@code make test-differential MEMCACHED=path}.
+ *
  * <p>Each build runs the same scripts. With {@code -Dringleader.differential.seconds=600}, each kind of script runs for
  * ten minutes. With {@code -Dringleader.differential.seed=7}, the scripts have other commands.
  */

@@ -2,7 +2,6 @@ package io.ringleader.memcached;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.command.CachePrefixes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -118,7 +117,9 @@ class TextProtocolTest {
             row(verb + " a 0 x 4" + cas + "\r\nquit\r\nversion\r\n", FORMAT, "version");
             row(verb + " a x 0 4" + cas + " noreply\r\nquit\r\nversion\r\n", "version");
             row(verb + " a 0 0 1001" + cas + "\r\n" + "v".repeat(1001) + "\r\nversion\r\n", LARGE, "version");
-            row(verb + " a 0 0 1001" + cas + " noreply\r\n" + "v".repeat(1001) + "\r\nversion\r\n", "version");
+            row(
+                    verb + " a 0 0 1001" + cas + " noreply\r\n" + "v".repeat(1001) + "\r\nversion\r\n",
+                    verb.equals("set") ? new String[] {"delete a noreply", "version"} : new String[] {"version"});
             row(verb + " a 0 0 2147483645" + cas + "\r\nversion\r\nversion\r\n", LARGE);
             row(verb + " a 0 0 1" + cas + "\r\nxyversion\r\nversion\r\n", CHUNK, "ERROR", "version");
         }
@@ -383,8 +384,7 @@ class TextProtocolTest {
             public void endOfKeys() {}
         };
         byte[] line = Wire.bytes("set a 0 0 1001 noreply\r\n");
-        new TextProtocol(LIMITS.with(() -> new ProtocolLimits.Rules(true, false, CachePrefixes.NONE)))
-                .consume(ByteBuffer.wrap(line), handler);
+        new TextProtocol(LIMITS).consume(ByteBuffer.wrap(line), handler);
         assertThat(reports).containsExactly(false);
     }
 }

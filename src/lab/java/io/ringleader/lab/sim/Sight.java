@@ -63,6 +63,7 @@ public enum Sight {
     KEYS_LISTED("lists of keys: one was complete"),
     OVERWRITTEN("own keys: a client gave up a paused node, and overwrote its keys elsewhere"),
     GAVE_UP("own keys: a client gave up a node that was cut off, and overwrote its key elsewhere"),
+    OLD_VALUE_REMOVED("full memory: a set with noreply removed the old value"),
     EVICTED("caches: a page was evicted"),
     PAGE_UPDATED("caches: a transaction touched or extended a page"),
     CACHE_FLUSHED("caches: flush_all removed only the pages"),

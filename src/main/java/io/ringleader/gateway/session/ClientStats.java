@@ -1,7 +1,9 @@
 package io.ringleader.gateway.session;
 
+import io.ringleader.loop.Clock;
 import io.ringleader.memcached.Operation;
 import io.ringleader.memcached.Reply;
+import io.ringleader.net.LogLimiter;
 import io.ringleader.store.command.Result;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,6 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Counts the commands of this gateway's clients and their results, under memcached's names. */
 public final class ClientStats {
@@ -20,6 +24,9 @@ public final class ClientStats {
      *     such as {@code not_stored}
      */
     public record Commands(String command, String outcome, long count) {}
+
+    private static final Logger log = LoggerFactory.getLogger(ClientStats.class);
+    private static final int LOG_SECONDS = 600;
 
     private static final int FAILED = 0;
     private static final int CODES = Result.NEEDS_LOG + 1;
@@ -32,6 +39,8 @@ public final class ClientStats {
 
     private final long[] counts = new long[Stat.values().length];
 
+    private final LogLimiter logLimiter = new LogLimiter(LOG_SECONDS * 1_000L * Clock.NANOS_PER_MILLI);
+
     private long cancelledWrites;
     private long waiters;
 
@@ -40,7 +49,7 @@ public final class ClientStats {
 
     /**
      * The counters that {@code stats} reports. Their names are those of memcached in upper case, except for
-     * the last three, which memcached does not have.
+     * the last four, which memcached does not have.
      */
     private enum Stat {
         CMD_GET,
@@ -67,7 +76,8 @@ public final class ClientStats {
         AUTH_ERRORS,
         FAILED_COMMANDS,
         UNAUTHENTICATED_CMDS,
-        CANCELLED_WRITES
+        CANCELLED_WRITES,
+        NOREPLY_REMOVALS
     }
 
     private void count(Stat stat) {
@@ -136,6 +146,19 @@ public final class ClientStats {
     void onTooLarge() {
         results[Operation.SET.ordinal()][Result.TOO_LARGE]++;
         count(Stat.STORE_TOO_LARGE);
+    }
+
+    /** Called when a refused set with {@code noreply} has removed the old value. Logs this, because the client gets no error. */
+    void onNoreplyRemoval(boolean isMemoryFull, long nowNanos) {
+        count(Stat.NOREPLY_REMOVALS);
+        String reason = isMemoryFull ? "the memory is full" : "its value is larger than item_max_bytes";
+        if (logLimiter.tryAcquire(reason, nowNanos)) {
+            log.warn(
+                    "A set with noreply was refused, because {}. It has removed the old value, and its client got no error."
+                            + " \"stats\" counts such sets as noreply_removals. This is logged at most every {} s.",
+                    reason,
+                    LOG_SECONDS);
+        }
     }
 
     void onCommitWithoutMemory() {

@@ -45,6 +45,12 @@ final class OpenTransaction {
     void add(Command command, long number) {
         // Watchers see no command of a transaction, because the transaction may never take effect.
         command.replyWith(WatchEventSender.unwatched(command.reply));
+        if (command.reply.isSilentRemoval()) {
+            // The error of the set has forbidden the commit, so the old value stays.
+            parts.queue.forgetBytes(command);
+            parts.outcomes.setReply(number, Command.NO_REPLY);
+            return;
+        }
         open.command(command.array(), command.length(), number);
         parts.queue.forgetBytes(command);
     }

@@ -120,11 +120,11 @@ public final class CommandReader extends ByteCursor {
                 mode = op;
                 readValue();
             }
-            case Op.SET, Op.ADD, Op.REPLACE -> {
-                mode = op;
-                clientFlags = readInt();
-                exptime = readExptime();
-                readValue();
+            case Op.SET, Op.ADD, Op.REPLACE -> readStore();
+            case Op.SET_OR_REMOVE -> {
+                op = Op.SET;
+                options = Options.REMOVE_IF_REFUSED;
+                readStore();
             }
             case Op.CAS -> {
                 mode = Op.SET;
@@ -162,6 +162,13 @@ public final class CommandReader extends ByteCursor {
             case Op.RAISE_CAS, Op.EVICT -> cas = readLong();
             default -> throw new IllegalStateException("There is no layout for " + Op.name(op) + ".");
         }
+    }
+
+    private void readStore() {
+        mode = op;
+        clientFlags = readInt();
+        exptime = readExptime();
+        readValue();
     }
 
     private void readGeneral() {

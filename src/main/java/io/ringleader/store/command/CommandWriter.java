@@ -134,7 +134,7 @@ public final class CommandWriter {
         w.putLong(exptime);
     }
 
-    /** Appends a SET, ADD or REPLACE. */
+    /** Appends a SET, SET_OR_REMOVE, ADD or REPLACE. */
     public static void store(
             ByteWriter w,
             byte op,

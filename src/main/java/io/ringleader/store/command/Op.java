@@ -82,11 +82,20 @@ public final class Op {
     /** Closes the partition for a repartition, see {@link Closure}. This command has no key. */
     public static final byte CLOSE = 33;
 
+    /**
+     * A SET with {@link Options#REMOVE_IF_REFUSED}, for a client that has sent {@code noreply}. Unlike a STORE with this
+     * option, it costs no more than a SET. {@link CommandReader} reads it as a SET.
+     */
+    public static final byte SET_OR_REMOVE = 34;
+
+    /** The first version of the protocol that has {@link #SET_OR_REMOVE}. */
+    public static final int SET_OR_REMOVE_VERSION = 17;
+
     /** The names of the operations, ordered by code. The first name belongs to code 1. */
     private static final String[] NAMES =
             ("GET GAT SET ADD REPLACE CAS APPEND PREPEND DELETE INCR DECR TOUCH FLUSH_ALL FETCH STORE REMOVE "
                             + "ARITHMETIC RING PREPARE COMMIT ABORT WITHDRAW SETTLE FORGET LOOK HOLD DIGEST RAISE_CAS RUN "
-                            + "EVICT LIMIT FLUSH_CACHE CLOSE")
+                            + "EVICT LIMIT FLUSH_CACHE CLOSE SET_OR_REMOVE")
                     .split(" ");
 
     private Op() {}
@@ -101,7 +110,7 @@ public final class Op {
     }
 
     public static boolean isKnown(byte op) {
-        return op >= GET && op <= CLOSE && op != LIMIT;
+        return op >= GET && op <= SET_OR_REMOVE && op != LIMIT;
     }
 
     /**

@@ -62,6 +62,12 @@ public final class Result {
     /** The command was not executed, because the partition is closed, see {@link Closure}. */
     public static final byte CLOSED = 22;
 
+    /**
+     * A prefix of the refusal of an {@link Op#SET_OR_REMOVE} that has removed the old item. {@link ResultReader} reads both
+     * as one result, so this code is not {@linkplain #isKnown known} as a result.
+     */
+    public static final byte REMOVED = 23;
+
     /** The names of the results, ordered by code. The first name belongs to code 1. */
     private static final String[] NAMES =
             ("STORED NOT_STORED EXISTS NOT_FOUND DELETED TOUCHED OK VALUE MISS NUMBER TOO_LARGE OUT_OF_MEMORY "

@@ -6,6 +6,7 @@ package io.ringleader.store.command;
  */
 public final class ResultReader extends ByteCursor {
     private byte code;
+    private boolean hasRemoved;
     private int keyOffset;
     private int keyLength;
     private int clientFlags;
@@ -57,11 +58,7 @@ public final class ResultReader extends ByteCursor {
         if (position == end) {
             return false;
         }
-        code = buffer[position];
-        if (!Result.isKnown(code)) {
-            throw new MalformedBytesException("There is an " + Result.name(code) + " at offset " + position + ".");
-        }
-        position++;
+        readCode();
         keyOffset = position;
         keyLength = 0;
         clientFlags = 0;
@@ -105,6 +102,24 @@ public final class ResultReader extends ByteCursor {
             default -> {}
         }
         return true;
+    }
+
+    private void readCode() {
+        hasRemoved = buffer[position] == Result.REMOVED;
+        if (hasRemoved) {
+            position++;
+            need(1);
+        }
+        code = buffer[position];
+        if (!Result.isKnown(code)) {
+            throw new MalformedBytesException("There is an " + Result.name(code) + " at offset " + position + ".");
+        }
+        position++;
+    }
+
+    /** Returns whether the result has the prefix {@link Result#REMOVED}. */
+    public boolean hasRemoved() {
+        return hasRemoved;
     }
 
     private void readFacts(int known) {

@@ -192,8 +192,19 @@ public final class WriteExecutor {
         }
         if (old != null && c.has(Options.REMOVE_IF_REFUSED) && !mismatches(c, old)) {
             items.remove(old);
+        } else if (c.op() == Op.SET && c.has(Options.REMOVE_IF_REFUSED)) {
+            removeForSet(c, results);
         }
         ResultWriter.code(results, shared.counted(refusal));
+    }
+
+    /** An {@link Op#SET_OR_REMOVE} looks for the old item only now that it is refused. */
+    private void removeForSet(CommandReader c, ByteWriter results) {
+        Item old = shared.visible(c);
+        if (old != null) {
+            items.remove(old);
+            results.putByte(Result.REMOVED);
+        }
     }
 
     /**

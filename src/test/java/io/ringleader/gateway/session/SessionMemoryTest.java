@@ -167,7 +167,7 @@ class SessionMemoryTest extends SessionHarness {
     @Test
     void aTooLargeSetWhoseRemovalFindsNoRoomIsBusy() {
         ClientSide removing = new ClientSide(ProtocolLimits.ofItemMaxBytes(8_000)
-                .with(() -> new ProtocolLimits.Rules(true, false, CachePrefixes.NONE)));
+                .with(() -> new ProtocolLimits.Rules(true, false, CachePrefixes.NONE, true)));
         ClientSide.exhaust(removing.services.memory().commands);
         Client sender = removing.client().says(set(key, 8_001) + "version\r\n");
         removing.world.runMillis(ClientSide.COMMAND_TIMEOUT_MILLIS + 200);

@@ -80,7 +80,7 @@ record Call(List<String> commands, Consumer<Map<String, Item>> effect, Function<
                         state -> "STORED");
             case SET_TO_EXPIRE -> of(TextClient.set(key, SECONDS, word), quiet, set, state -> "STORED");
             case SET_TOO_LARGE -> {
-                boolean removes = options.settings.get(Schema.REFUSED_SET_REMOVES);
+                boolean removes = quiet || options.settings.get(Schema.REFUSED_SET_REMOVES);
                 String command = TextClient.set(key, 0, "x".repeat((int) options.itemMaxBytes + 1));
                 yield of(command, quiet, state -> state.remove(removes ? key : ""), state -> TOO_LARGE);
             }
@@ -169,11 +169,12 @@ record Call(List<String> commands, Consumer<Map<String, Item>> effect, Function<
         return afterExpiry(state, fastestMillis).stream().map(answer).anyMatch(given::equals);
     }
 
-    /** Returns this call for a full memory with {@code refused_set_removes}, where a set removes its item. */
-    Call refused() {
+    /** Returns this call for a full memory. A set removes its item if it has {@code noreply}, or if all sets do so. */
+    Call refused(boolean allSetsRemove) {
         String[] words = commands.get(0).split(" ", 3);
         boolean isSet = words[0].equals("set") || words[0].equals("ms");
-        return new Call(commands, state -> state.remove(isSet ? words[1] : ""), answer);
+        boolean removes = isSet && (allSetsRemove || answer == null);
+        return new Call(commands, state -> state.remove(removes ? words[1] : ""), answer);
     }
 
     private static Function<Map<String, Item>, String> by(String key, String ifThere, String ifMissing) {

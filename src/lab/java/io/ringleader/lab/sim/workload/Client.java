@@ -110,6 +110,9 @@ final class Client implements Conversation.Listener {
             silent = certainlyAnswered ? 0 : silent + 1;
             if (request.form() == Form.NEVER) {
                 workload.journal.hearsNothing(request);
+                if (workload.mayLackMemory && request.bytes().startsWith("set ")) {
+                    workload.journal.mayRemove(number, request.key(0));
+                }
             }
         }
         if (!sent.isEmpty()) {

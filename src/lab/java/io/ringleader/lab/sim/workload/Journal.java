@@ -114,6 +114,12 @@ final class Journal {
         }
     }
 
+    /** Records that the key may lose its item at any time from now on. */
+    void mayRemove(int client, Key key) {
+        recorder.invoke(client, key.name, Command.delete(), now());
+        key.unknown++;
+    }
+
     private void take(int number, Heard heard) {
         switch (heard.outcome()) {
             case COMPLETED -> recorder.completed(number, heard.answer(), now());

@@ -221,10 +221,11 @@ final class LibraryClient {
 
     /** The node may have refused any of the open commands, and a refused set may remove the old value. */
     private void addRefusedCalls() {
-        if (cluster.options().settings.get(Schema.REFUSED_SET_REMOVES)) {
-            List<Call> sent = List.copyOf(open);
-            open.clear();
-            sent.forEach(each -> open.addAll(each == acknowledged ? List.of(each) : List.of(each, each.refused())));
+        boolean allSetsRemove = cluster.options().settings.get(Schema.REFUSED_SET_REMOVES);
+        List<Call> sent = List.copyOf(open);
+        open.clear();
+        for (Call each : sent) {
+            open.addAll(each == acknowledged ? List.of(each) : List.of(each, each.refused(allSetsRemove)));
         }
     }
 

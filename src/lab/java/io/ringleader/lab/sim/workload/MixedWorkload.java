@@ -41,6 +41,9 @@ public final class MixedWorkload implements Clients {
     final Journal journal;
     private final Judgement judgement;
     private final List<Client> clients = new ArrayList<>();
+    /** Whether a store may refuse a write because its memory is full. A set with {@code noreply} then removes its item. */
+    boolean mayLackMemory;
+
     private int flushes;
     private boolean stopped;
 

@@ -2,7 +2,6 @@ package io.ringleader.lab.sim.workload;
 
 import static io.ringleader.lab.sim.Draws.pick;
 
-import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Draws;
 import io.ringleader.lab.sim.Proxies;
@@ -60,7 +59,7 @@ final class OwnKeys extends PausingClients<SimCluster> {
         List<Call.Kind> all = List.of(Call.Kind.values());
         kinds = new ArrayList<>(Draws.some(random, all, pick(random, 1, 2, 3, 5, all.size())));
         kinds.add(Call.Kind.SET);
-        kinds.add(cluster.options().settings.get(Schema.REFUSED_SET_REMOVES) ? Call.Kind.SET_TOO_LARGE : Call.Kind.SET);
+        kinds.add(Call.Kind.SET_TOO_LARGE);
         if (cluster.options().itemMaxBytes > 16 << 10) {
             kinds.replaceAll(kind -> kind == Call.Kind.SET_TOO_LARGE ? Call.Kind.SET : kind); // too expensive
         }

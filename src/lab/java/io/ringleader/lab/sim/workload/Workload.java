@@ -91,6 +91,10 @@ public enum Workload {
                         case OWN_KEYS -> new OwnKeys(scene, random, coverage, answers::hasRefusedWritesSince);
                     });
         }
+        if (load.mayFill()) {
+            history.mayLackMemory = true;
+            all.add(new SilentSets(cluster, random, coverage));
+        }
         if (kinds.contains(LOCKS)) {
             WaitTimes times = new WaitTimes(scene, load);
             all.add(new LockWaits(cluster, random, coverage, times, heldUntilMillis));
