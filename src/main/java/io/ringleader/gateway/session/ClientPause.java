@@ -4,6 +4,7 @@ import static io.ringleader.invariant.Invariant.require;
 
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.loop.Clock;
+import io.ringleader.mark.Marks;
 import java.util.List;
 import java.util.Set;
 
@@ -13,6 +14,9 @@ import java.util.Set;
  * cluster. Open and waiting transactions have only keys and cas ids, which stay valid.
  */
 public final class ClientPause {
+    /** Tells the simulator that waiting commands get more time, see {@link CommandDeadline}. */
+    public static final String END_MARK = "the pause of a repartition ends";
+
     private final Set<OpenSession> sessions;
     private final Router router;
     private final ClientTransactions transactions;
@@ -63,6 +67,7 @@ public final class ClientPause {
     }
 
     public void end() {
+        Marks.reached(END_MARK);
         pausedNanos += clock.monotonicNanos() - beganNanos;
         isOn = false;
         isQuiet = false;

@@ -1,20 +1,23 @@
 package io.ringleader.gateway.session;
 
 import io.ringleader.loop.Clock;
+import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Failure;
 import io.ringleader.memcached.Replies;
 
 /**
  * The timeout of a connection's first command. It begins when the earlier commands have their replies, and all tries and keys
  * of the command share it. Suppose a get is read again because a transaction has overtaken it: the second try gets only the
- * time that is left. There are three exceptions:
+ * time that is left. There are four exceptions:
  *
  * <ul>
  * <li>The time stands still while the client has not read its replies.
- * <li>After a wait for memory, the next try gets a whole timeout, because under overload a shorter try would be wasted. No try
- *     begins after the first timeout, so the limit at most doubles.
+ * <li>A try that has waited for memory gets a whole timeout, because a shorter try would probably fail under overload.
+ * <li>The timeout begins again after the pause of a repartition, because clients of a proxy should only notice a delay.
  * <li>Each piece of a long answer has its own timeout, because the length of an answer has no limit.
  * </ul>
+ *
+ * <p>Waits for memory and pauses together add at most one timeout.
  */
 final class CommandDeadline {
     /** A loop cannot cancel a task, so a longer alarm would keep closed sessions in memory. */
@@ -31,6 +34,8 @@ final class CommandDeadline {
     private long stoppedNanos;
     /** How much of its time the first command had used when its last wait for memory ended. */
     private long memoryWaitNanos;
+    /** How much of its time the first command had used when the last pause ended. The deadline moves by this much. */
+    private long pauseWaitNanos;
 
     /** The number behind the keys of the first command. Outdated once the head of the queue has reached it. */
     private long endOfKeys;
@@ -59,6 +64,7 @@ final class CommandDeadline {
         sinceNanos = nowNanos;
         stoppedNanos = nowNanos;
         memoryWaitNanos = 0;
+        pauseWaitNanos = 0;
         hasEndedCommand = false;
         writtenKeys = 0;
         writtenBytes = 0;
@@ -76,7 +82,10 @@ final class CommandDeadline {
         }
         long nowNanos = services.clock().monotonicNanos();
         writtenBytes += bytes;
-        if (hasEndedCommand || hasWrittenPiece()) {
+        if (hasEndedCommand) {
+            restart(nowNanos);
+        } else if (hasWrittenPiece()) {
+            Marks.reached(ClientSession.PIECE_MARK);
             restart(nowNanos);
         } else {
             sinceNanos = nowNanos - usedNanos(nowNanos);
@@ -99,14 +108,21 @@ final class CommandDeadline {
         memoryWaitNanos = Math.min(usedNanos(services.clock().monotonicNanos()), timeoutNanos());
     }
 
+    void onPauseEnded(long nowNanos) {
+        if (!hasPassed(nowNanos)) {
+            pauseWaitNanos = Math.min(usedNanos(nowNanos), timeoutNanos());
+        }
+    }
+
     // ---- questions
 
     /**
-     * Returns when the timeout has begun for a try that begins now. A command behind the first command gets a whole timeout,
-     * which ends before its own deadline will.
+     * Returns the time from which the router counts the timeout of a try that begins now. A command behind the first command
+     * gets a whole timeout, because the client is still waiting for an earlier reply.
      */
     long sinceNanos(long number, long nowNanos) {
-        return isOfFirst(number) ? nowNanos - usedNanos(nowNanos) + memoryWaitNanos : nowNanos;
+        long extraNanos = Math.max(memoryWaitNanos, pauseWaitNanos);
+        return isOfFirst(number) ? nowNanos - usedNanos(nowNanos) + extraNanos : nowNanos;
     }
 
     /** Returns whether the first command of the queue is this command, or another key of the same request. */
@@ -128,12 +144,12 @@ final class CommandDeadline {
     }
 
     boolean hasPassed(long nowNanos) {
-        return isRunning() && usedNanos(nowNanos) > timeoutNanos();
+        return isRunning() && leftNanos(nowNanos) < 0;
     }
 
     /** Lets the session look at the deadline again, if no other event may wake it in time. */
     void setAlarm(long nowNanos) {
-        long leftNanos = timeoutNanos() - usedNanos(nowNanos);
+        long leftNanos = leftNanos(nowNanos);
         if (isRunning() && leftNanos >= 0) {
             alarm.setUnlessSet(Math.min(leftNanos + Clock.NANOS_PER_MILLI, ALARM_MAX_NANOS));
         }
@@ -141,6 +157,10 @@ final class CommandDeadline {
 
     private boolean isRunning() {
         return !queue.isEmpty() && queue.first().type == Command.Type.PLAIN && queue.first().result == null;
+    }
+
+    private long leftNanos(long nowNanos) {
+        return timeoutNanos() + pauseWaitNanos - usedNanos(nowNanos);
     }
 
     private long usedNanos(long nowNanos) {

@@ -82,6 +82,9 @@ final class ErrorReplies {
      */
     void onRouterFailure(Command command, long number, boolean write, Failure failure) {
         if (command != null && command.type == Command.Type.PLAIN && (write || number < step.end())) {
+            if (write && command.isKey()) {
+                step.stopGrowing(); // the error will end the gat, so its unsent keys must not be touched
+            }
             outcomes.fail(number, write, failure);
         } else if (command != null && isOfNextGet(command)) {
             refuseFirst(false, failure); // otherwise the repeated get would wait for the same partition again

@@ -340,11 +340,11 @@ final class PipelineExecutor implements ResultHandler {
     }
 
     /**
-     * Returns whether this is the error for one key of a gat, of which another key is still in flight. The error ends the answer,
-     * so the client would think that its next command need not wait any more.
+     * Returns whether one key of a gat has failed while another key is still in flight. The error ends the answer, so it waits for
+     * that key. Otherwise the client's next command would spend a part of its timeout waiting for the gat.
      */
     private boolean isEarlyError(Command first) {
-        if (!first.isLine || !first.isKey() || queue.skipsToEnd()) {
+        if (!first.isFailedKey() || queue.skipsToEnd()) {
             return false;
         }
         return LongStream.range(queue.head(), deadline.endOfKeys())

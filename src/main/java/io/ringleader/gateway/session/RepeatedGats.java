@@ -94,8 +94,7 @@ final class RepeatedGats {
                 continue;
             }
             write.expect(room.largestResult(write));
-            boolean hasGatFailed = queue.skipsToEnd() && write.group == queue.first().group;
-            if (cancellation.hasGivenUp(number) || hasGatFailed || deadline.hasPassed(nowNanos)) {
+            if (cancellation.hasGivenUp(number) || isBehindFailedKey(number) || deadline.hasPassed(nowNanos)) {
                 refuse(number);
             } else if (answers.claimForReplies()
                     && !services.stops().closeIfStopped(nowNanos)
@@ -109,5 +108,16 @@ final class RepeatedGats {
         }
         hasOverLimit = false;
         return true;
+    }
+
+    /** Returns whether an earlier key of the same gat has failed, so that the client will get no reply for this key. */
+    private boolean isBehindFailedKey(long number) {
+        long group = queue.get(number).group;
+        for (long earlier = number - 1; queue.has(earlier) && queue.get(earlier).group == group; earlier--) {
+            if (queue.get(earlier).isFailedKey()) {
+                return true;
+            }
+        }
+        return queue.skipsToEnd() && group == queue.first().group;
     }
 }

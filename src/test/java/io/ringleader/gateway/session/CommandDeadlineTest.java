@@ -81,6 +81,32 @@ class CommandDeadlineTest extends SessionHarness {
     }
 
     @Test
+    void aGatSendsNoMoreKeysAfterAKeyHasFailed() {
+        side.sendLargeBatch("delete");
+        side.client().says("delete " + key + "\r\n");
+        passMostOfTheTimeout(); // now partition 0 is behind
+
+        client.says("gat 0 " + key + " " + other + "\r\n");
+
+        assertThat(side.asked).noneMatch(each -> each.request().partition() == 1);
+        assertThat(client.heard()).startsWith("SERVER_ERROR not applied: busy");
+    }
+
+    @Test
+    void aGatRepeatsNoKeyBehindAKeyThatHasFailed() {
+        client.says("gat 0 " + key + " " + other + " " + side.key(0, 1) + "\r\n");
+        Asked firstAndThird = side.next();
+        side.fail(side.next(), BatchResult.Status.REFUSED);
+        side.answer(firstAndThird, Result.OVER_LIMIT);
+
+        Asked repeated = side.next();
+        assertThat(repeated.request().commandCount()).isOne();
+        side.answer(repeated, Result.MISS);
+        assertThat(side.asked).isEmpty();
+        assertThat(client.heard()).startsWith("SERVER_ERROR");
+    }
+
+    @Test
     void aRepeatedReadGetsOnlyTheTimeThatIsLeft() {
         side.respond(BatchResult.ok(askAndWait("mg " + key + " v\r\n").request().id(), 1, NEEDS_LOG));
 
@@ -137,23 +163,58 @@ class CommandDeadlineTest extends SessionHarness {
                 "append ringleader:transaction 0 0 10\r\ndelete k\r\n\r\n",
                 "append ringleader:transaction 0 0 21\r\nwait 0\r\nchanged k 0\r\n\r\n"
             })
-    void aPauseCountsInTheTimeout(String command) {
+    void aCommandGetsAWholeTimeoutAfterAPause(String command) {
         side.services.pause().begin();
         client.says(command);
         passMostOfTheTimeout();
         side.loop.execute(side.services.pause()::end);
+        passMostOfTheTimeout();
 
         requireErrorAtTheDeadline();
     }
 
     @Test
-    void aPauseCountsInTheTimeoutOfACommit() {
+    void aCommitGetsAWholeTimeoutAfterAPause() {
         begin();
         client.says("set " + key + " 0 0 1\r\n1\r\n");
         side.services.pause().begin();
         client.says("commit\r\n");
         passMostOfTheTimeout();
         side.loop.execute(side.services.pause()::end);
+        passMostOfTheTimeout();
+
+        requireErrorAtTheDeadline();
+    }
+
+    @Test
+    void aGatMayBeRepeatedAfterALongPause() {
+        side.services.pause().begin();
+        client.says("gat 0 " + key + "\r\n");
+        passMostOfTheTimeout();
+        side.loop.execute(side.services.pause()::end);
+        side.settle();
+        Asked limited = side.next();
+        passMostOfTheTimeout();
+        side.answer(limited, Result.OVER_LIMIT);
+        side.answer(side.next(), Result.MISS);
+
+        assertThat(client.heard()).isEqualTo("END\r\n");
+    }
+
+    @Test
+    void severalPausesAtMostDoubleTheTimeout() {
+        side.services.pause().begin();
+        client.says("mg " + key + " v\r\n");
+        passMostOfTheTimeout();
+        side.loop.execute(() -> {
+            side.services.pause().end();
+            side.services.pause().begin();
+        });
+        side.settle();
+        side.respond(BatchResult.ok(side.next().request().id(), 1, NEEDS_LOG));
+        passMostOfTheTimeout();
+        side.loop.execute(side.services.pause()::end);
+        side.world.runMillis(REST_MILLIS);
 
         requireErrorAtTheDeadline();
     }

@@ -14,6 +14,10 @@ sealed interface Delay {
      */
     record NoService(Set<Integer> core, Map<Integer, Integer> leaders, List<String> answers) implements Delay {}
 
-    /** An answer has come after its limit. {@code pieces} is 1 unless the answer is long. */
-    record LateAnswer(long waitedMillis, long limitMillis, long pieces) implements Delay {}
+    /**
+     * An answer has come after its limit.
+     *
+     * @param longestPieceMillis the longest part of the wait in which the gateway has restarted no timeout for a piece
+     */
+    record LateAnswer(long limitMillis, long longestPieceMillis) implements Delay {}
 }

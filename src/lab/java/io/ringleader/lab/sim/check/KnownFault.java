@@ -40,13 +40,13 @@ public enum KnownFault {
     },
 
     /**
-     * A gateway gives each piece of a long answer its own timeout, so the whole answer may take longer than the manual's limit
-     * for a command.
+     * A gateway gives each piece of a long answer its own timeout, so the whole answer has no time limit. One timeout for all
+     * pieces would make huge gets fail.
      */
     TIMEOUT_PER_PIECE {
         @Override
         boolean explains(Delay delay, Scene scene) {
-            return delay instanceof Delay.LateAnswer late && late.waitedMillis() <= late.pieces() * late.limitMillis();
+            return delay instanceof Delay.LateAnswer late && late.longestPieceMillis() <= late.limitMillis();
         }
     };
 

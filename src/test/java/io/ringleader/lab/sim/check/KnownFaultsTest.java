@@ -50,6 +50,11 @@ class KnownFaultsTest {
         judge.answered(answer, (long) (timeouts * cluster.options().commandTimeoutMillis));
     }
 
+    private void writePiece(int node, double timeoutsAgo) {
+        long agoMillis = (long) (timeoutsAgo * cluster.options().commandTimeoutMillis);
+        answers.onPiece(SimCluster.host(node), cluster.nowMillis() - agoMillis);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"get a\r\n", "gat 0 a b c\r\n", "flush_all\r\n"})
     void aCommandHasOneTimeout(String command) {
@@ -71,6 +76,34 @@ class KnownFaultsTest {
     }
 
     @Test
+    void aPauseAndAWaitForMemoryTogetherOnlyDoubleTheTimeout() {
+        judge.sent("get a\r\n", true);
+        judge.sent("get a\r\n", true);
+        answers.onPauseEnded(SimCluster.host(1));
+        answerAfter(2, "END");
+        answers.onMemoryWait(SimCluster.host(1), "answers");
+
+        requireFailure(FailureKind.LIVENESS, () -> answerAfter(2.4, "END"));
+    }
+
+    @Test
+    void aSilentCommandAddsOneTimeoutEvenAfterAWaitForMemory() {
+        answers.onMemoryWait(SimCluster.host(1), "answers");
+        judge.sent("delete a noreply\r\nget a\r\n", true);
+        answerAfter(3, "END");
+        judge.sent("delete a noreply\r\nget a\r\n", true);
+
+        requireFailure(FailureKind.LIVENESS, () -> answerAfter(3.6, "END"));
+    }
+
+    @Test
+    void aLateAnswerIsNoKnownFaultOnlyBecauseItIsLong() {
+        judge.sent(LONG_GET, true);
+
+        requireFailure(FailureKind.LIVENESS, () -> answerAfter(2, "END"));
+    }
+
+    @Test
     void aWaitForMemoryAtAnotherNodeIsNoReason() {
         judge.sent("get a\r\n", true);
         answers.onMemoryWait(SimCluster.host(2), "answers");
@@ -81,14 +114,41 @@ class KnownFaultsTest {
     @Test
     void aLateAnswerOfSeveralPiecesIsAKnownFault() {
         judge.sent(LONG_GET, true);
+        writePiece(1, 1);
         answerAfter(2, "END");
 
         assertThat(known.met()).containsExactly(KnownFault.TIMEOUT_PER_PIECE);
     }
 
+    @ParameterizedTest
+    @ValueSource(doubles = {0.5, 1.5, 3})
+    void aPieceThatMissesItsOwnTimeoutFailsTheRun(double timeoutsAgo) {
+        judge.sent(LONG_GET, true);
+        writePiece(1, timeoutsAgo);
+
+        requireFailure(FailureKind.LIVENESS, () -> answerAfter(2, "END"));
+    }
+
+    @Test
+    void aPieceAtAnotherNodeIsNoReason() {
+        judge.sent(LONG_GET, true);
+        writePiece(2, 1);
+
+        requireFailure(FailureKind.LIVENESS, () -> answerAfter(2, "END"));
+    }
+
+    @Test
+    void aPieceExplainsNoLateWrite() {
+        judge.sent("delete a\r\n", true);
+        writePiece(1, 1);
+
+        requireFailure(FailureKind.LIVENESS, () -> answerAfter(2, "DELETED"));
+    }
+
     @Test
     void aWrongErrorIsAFailureOfSafetyEvenIfAKnownFaultExplainsItsDelay() {
         judge.sent(LONG_GET, true);
+        writePiece(1, 1);
 
         requireFailure(FailureKind.SAFETY, () -> answerAfter(2, "SERVER_ERROR out of memory"));
     }
