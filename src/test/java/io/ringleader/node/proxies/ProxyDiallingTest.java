@@ -16,6 +16,7 @@ import io.ringleader.node.OneThreadCluster;
 import io.ringleader.proxy.ProxyOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -167,6 +168,22 @@ class ProxyDiallingTest {
     }
 
     @Test
+    void aProxyThatHasLostItsIdExitsIfTheOtherClusterAcceptsNoProxies() {
+        OneThreadCluster cluster = singleWithSpare(25);
+        List<HostPort> seeds =
+                List.of(cluster.member(1).client(), cluster.member(2).client());
+        SimProxy proxy = new SimProxy(cluster, 1, seeds, Map.of()).awaitReady();
+        giveSeedToStaging(cluster);
+        cluster.kill(1);
+        cluster.configure(1, cluster.configurationOf(1).with(Schema.ALLOW_PROXIES, false));
+        cluster.start(1);
+        revokeIds(cluster);
+
+        assertThat(logged("this node accepts no proxies")).isNotEmpty();
+        assertThat(proxy.exitReason()).isPresent();
+    }
+
+    @Test
     void aProxyThatNamesItsClusterExitsDespiteAnotherClusterAtItsAddress() {
         OneThreadCluster cluster = singleWithSpare(21);
         SimProxy proxy = new SimProxy(cluster, 1, options -> options.withCluster("orchard")).awaitReady();
@@ -190,11 +207,15 @@ class ProxyDiallingTest {
         });
     }
 
-    private static void moveToNode2(OneThreadCluster cluster) {
+    private static void replaceNode1(OneThreadCluster cluster) {
         cluster.apply(1, 1, 2);
         cluster.awaitPlacement();
         cluster.apply(1, 2);
         cluster.awaitPlacement();
+    }
+
+    private static void moveToNode2(OneThreadCluster cluster) {
+        replaceNode1(cluster);
         cluster.putAway(1);
         cluster.runMillis(25_000);
     }
@@ -281,6 +302,41 @@ class ProxyDiallingTest {
         cluster.runMillis(5_000);
 
         assertThat(proxy.proxy.facts().nodes()).isEqualTo(Map.of(1, true, 2, true, 3, false));
+    }
+
+    /** The first seed is a tunnel to the removed node 1. The tunnel to node 2 hangs for this long. */
+    private static SimProxy behindASlowTunnel(OneThreadCluster cluster, long hangMillis) {
+        replaceNode1(cluster);
+        SimBalancer slow = new SimBalancer(cluster, 2, new HostPort("127.0.0.1", 21_442), 2);
+        slow.process.standStill(TimeUnit.MILLISECONDS.toNanos(hangMillis));
+        return new SimProxy(cluster, 1, List.of(tunnelOnLoopback(cluster, 1), slow.address), Map.of());
+    }
+
+    @Test
+    void aRemovedNodeThatAnswersFirstDoesNotLeadAroundTheTunnels() {
+        behindASlowTunnel(singleWithSpare(26), 1_000).awaitReady();
+        assertThat(logged("Connected to"))
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("node 1", " at 127.0.0.1:21441"),
+                        second -> assertThat(second).contains("node 2", " at 127.0.0.1:21442"));
+    }
+
+    @Test
+    void aSeedOnLoopbackThatNeverAnswersDelaysTheRingOnlyOnce() {
+        OneThreadCluster cluster = singleWithSpare(27);
+        SimProxy proxy = behindASlowTunnel(cluster, 60_000);
+        cluster.runUntil(() -> proxy.proxy.facts().trouble().isEmpty(), 9_000, "the proxy serves");
+        assertThat(proxy.client().ask(TextClient.set("k", 0, "v"))).isEqualTo("STORED");
+    }
+
+    @Test
+    void aSeedOnLoopbackThatHangsDoesNotDelayTheRingIfAMemberAnswers() {
+        OneThreadCluster cluster = allowing(28);
+        cluster.pause(2, 60_000);
+        List<HostPort> seeds = List.of(cluster.member(1).client(), tunnelOnLoopback(cluster, 2));
+        new SimProxy(cluster, 1, seeds, Map.of());
+        cluster.runMillis(1_000);
+        assertThat(logged("Connected to node 3")).hasSize(1);
     }
 
     @Test

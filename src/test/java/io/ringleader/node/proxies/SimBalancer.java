@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 /** Passes each connection on to the next of its nodes. With one node, it is a tunnel. */
 final class SimBalancer {
     final HostPort address;
+    final VirtualProcess process;
 
     /** How many connections have arrived. */
     int connections;
@@ -32,7 +33,7 @@ final class SimBalancer {
         this.cluster = cluster;
         this.address = address;
         leadTo(nodes);
-        VirtualProcess process = cluster.world().process("balancer" + number);
+        process = cluster.world().process("balancer" + number);
         network = process.network(process.loop("balancer", 50_000), 1 << 20);
         try {
             network.listen(address.toSocketAddress(), this::accept);
