@@ -105,9 +105,13 @@ class RefusedNoreplySetTest {
         requireRemovals(KEYS.size());
     }
 
-    /** Node 3 stays down, so the cluster keeps the old version of the protocol. */
     private void startInTheMiddleOfAnUpgrade() throws IOException {
         cluster = OneThreadCluster.running(1, small(1));
+        restartWithTheOldVersion();
+    }
+
+    /** Node 3 stays down, so the cluster keeps the old version of the protocol. */
+    private void restartWithTheOldVersion() throws IOException {
         for (int node : cluster.nodes()) {
             cluster.kill(node);
             ClusterFile file = ClusterFile.read(cluster.disk(node)).orElseThrow();
@@ -143,6 +147,18 @@ class RefusedNoreplySetTest {
         sendOnly(noreply(set(KEY, 0, LARGEST)));
 
         requireRemovals(1);
+    }
+
+    @Test
+    void aRunningProxyReturnsToTheOldCommandWithItsNodes() throws IOException {
+        startFull(true, 1);
+        restartWithTheOldVersion();
+        cluster.runMillis(1_000);
+
+        sendOnly(noreply(set(KEY, 0, LARGEST)));
+
+        assertThat(client.value(KEY)).isNull();
+        requireRemovals(0);
     }
 
     @Test
