@@ -288,7 +288,9 @@ final class BinaryProtocol implements Protocol {
         if (opcode.hasExptime() && extrasBytes > 0) {
             // Unsigned, because memcached also reads all 32 bits as a number of seconds.
             long sent = Integer.toUnsignedLong(in.getInt(extrasAt + extrasBytes - Integer.BYTES));
-            request.exptime = sent == MAKE_NOTHING_EXPTIME ? sent : UnixTimes.signed(sent);
+            // The delay of a flush is never negative, because a far date must not flush at once.
+            boolean staysUnsigned = sent == MAKE_NOTHING_EXPTIME || opcode.operation() == Operation.FLUSH_ALL;
+            request.exptime = staysUnsigned ? sent : UnixTimes.signed(sent);
         }
         prepare(in, extrasAt);
         byte[] missKey = opcode.returnsKey() && !opcode.isQuiet() ? request.copyOfKey() : Words.NO_BYTES;

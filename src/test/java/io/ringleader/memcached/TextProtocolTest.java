@@ -220,7 +220,11 @@ class TextProtocolTest {
         row("flush_all 1 2 3\r\n", "flush_all delay=1");
         row(" flush_all 0  \r\n", "flush_all delay=0");
         row("flush_all x\r\n", EXPTIME);
-        row("flush_all 99999999999\r\n", "flush_all delay=99999999999");
+        row("flush_all 2147483647\r\n", "flush_all delay=2147483647");
+        row("flush_all 4294967286\r\n", EXPTIME);
+        row("flush_all 4294967295\r\n", EXPTIME);
+        row("flush_all 99999999999\r\n", EXPTIME);
+        row("flush_all -99999999999\r\n", EXPTIME);
         row("flush_all 9223372036854775808\r\n", EXPTIME);
         row("flush_all noreply 5\r\n", EXPTIME);
         row("flush_all HTTP/1\r\n", EXPTIME);

@@ -3,6 +3,7 @@ package io.ringleader.node.clients;
 import static io.ringleader.memcached.BinaryPackets.error;
 import static io.ringleader.memcached.BinaryPackets.ints;
 import static io.ringleader.memcached.BinaryPackets.request;
+import static io.ringleader.memcached.BinaryPackets.response;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,6 +30,7 @@ class FarDatesTest {
     private static final long FIRST_NEGATIVE = WRAP - 365 * 86_400;
     private static final int SET = 0x01;
     private static final int INCR = 0x05;
+    private static final int FLUSH = 0x08;
     private static final int TOUCH = 0x1c;
 
     private final OneThreadCluster cluster = OneThreadCluster.forProxies(1, options -> options.partitions = 2);
@@ -103,6 +105,15 @@ class FarDatesTest {
     void aBinarySetKeepsADateBeforeThatYearAndTheLargestDate(long date) {
         cluster.askBinary(1, request(SET, "k", ints(0, (int) date), "x", 0));
         requireDate(date, "a binary set");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {FIRST_NEGATIVE, WRAP - 2, WRAP - 1})
+    void aBinaryFlushTakesThatYearForADate(long date) {
+        client.ask(TextClient.set("k", 0, "v"));
+        assertThat(cluster.askBinary(1, request(FLUSH, "", ints((int) date), "", 0)))
+                .isEqualTo(response(FLUSH, 0));
+        assertThat(client.value("k")).isEqualTo("v");
     }
 
     @Test
