@@ -18,7 +18,7 @@ final class ArgumentHints {
 
     /** Finds {@code user:password@host}, {@code host:port:user:password} or {@code --auth-file user:password} in a message. */
     private static final Pattern LOGIN =
-            Pattern.compile(":\\S+@|[\\s'=,](\\[\\S+]|[\\w.-]+):\\d+:[^\\s:]+:\\S|--auth-file\\W+\\w[^\\s':]*:\\S");
+            Pattern.compile(":\\S+@|[\\s'=,/](\\[\\S+]|[\\w.-]+):\\d+:[^\\s:]+:\\S|--auth-file\\W+\\w[^\\s':]*:\\S");
 
     private ArgumentHints() {}
 

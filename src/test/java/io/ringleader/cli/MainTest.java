@@ -162,6 +162,8 @@ class MainTest extends CommandHarness {
                 "status --node localhost:1:ann:hunter2",
                 "status --node localhost:1:hunter2:1",
                 "status localhost:1:ann:hunter2",
+                "status tcp://localhost:1:ann:hunter2",
+                "keys --node localhost:1 tcp://[::1]:1:ann:hunter2",
                 "keys --node [::1]:1:ann:hunter2",
                 "keys --node localhost:1 [::1]:1:ann:hunter2",
                 "bench --servers localhost:1:ann:hunter2",
