@@ -235,7 +235,8 @@ final class LocalCluster {
                 return text;
             }
         } catch (ConfigException e) {
-            // the exception below says what to do
+            throw new CommandFailedException("with the new nodes or replicas, " + file
+                    + " would have errors. Correct the file, and try again.\n" + e.getMessage());
         }
         throw new CommandFailedException(file + " was changed by hand in a way that this command does not understand."
                 + " Write the new nodes or replicas into it, too, and use \"ringleader apply\".");

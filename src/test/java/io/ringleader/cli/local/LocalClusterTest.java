@@ -72,6 +72,19 @@ class LocalClusterTest {
     }
 
     @Test
+    void aSingleNodeWithLoginsLearnsThatMoreNodesNeedASecret() throws IOException {
+        open(directory, new Flags(1, null, null, null, null, false));
+        Path file = directory.resolve("cluster.toml");
+        Files.writeString(directory.resolve("users"), "ann:apple\n");
+        Files.writeString(file, Files.readString(file).replace("[cluster]\n", "[cluster]\nauth_file = \"users\"\n"));
+
+        assertFails(
+                () -> open(directory, new Flags(3, null, null, null, null, false)),
+                CommandFailedException.class,
+                "Set cluster.peer_secret");
+    }
+
+    @Test
     void nodesTakeTurnsInZones() {
         ClusterConfig config = open(directory, new Flags(6, null, null, null, 3, false));
         assertThat(config.nodes())
