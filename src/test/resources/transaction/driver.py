@@ -32,7 +32,8 @@ CLIENTS = {
     "pickle": lambda: HashClient([SERVER], retry_timeout=0, serde=pickle_serde),  # as in Django
     "impatient": lambda: Client(SERVER, timeout=0.1),
     "interrupted": lambda: Client(SERVER),
-    "cancelled": lambda: PooledClient(SERVER),
+    "cancelled": lambda: Client(SERVER),
+    "cancelled-pool": lambda: PooledClient(SERVER),
     "prefix": lambda: Client(SERVER, key_prefix=b"app:"),
     "ignore_exc": lambda: HashClient([SERVER], retry_timeout=0, ignore_exc=True),
     "retry_timeout": lambda: HashClient([SERVER]),
@@ -64,7 +65,7 @@ async def commit_until_next_line(transaction):
 
 
 def commit(name, transaction):
-    if name == "cancelled":
+    if name.startswith("cancelled"):
         return asyncio.run(commit_until_next_line(transaction))
     signal.alarm(1 if name == "interrupted" else 0)
     return transaction.commit()

@@ -153,6 +153,31 @@ class TransactionExamplesIT {
     }
 
     @Test
+    void anInterruptedWaitLeavesThePoolsOtherConnectionsOpen() throws IOException {
+        plain.set("seats", "0");
+        String code = """
+                import os, signal
+                from pymemcache.client.base import Client, PooledClient
+                from ringleader import Transaction
+                SERVER = "127.0.0.1", 11211
+                %s
+                pool = PooledClient(SERVER, timeout=30)
+                other = pool.client_pool.get()  # as another task does during its command
+                other.version()
+                signal.signal(signal.SIGALRM, signal.default_int_handler)
+                with_a_waiter(lambda: os.kill(os.getpid(), signal.SIGALRM))
+                try:
+                    Transaction(pool).wait(20_000).decr("seats", 1).commit()
+                except KeyboardInterrupt:
+                    while pool.stats()[b"curr_waiters"]:
+                        pass
+                    print("closed" if other.sock is None else "open")
+                """.formatted(WITH_A_WAITER);
+
+        assertThat(run(PYTHON, code).with(0).strip()).isEqualTo("open");
+    }
+
+    @Test
     void aWrapperMayAnswerWithANumberOrNone() throws IOException {
         String calls = """
                 class Wrapper:

@@ -251,9 +251,9 @@ class TransactionFilesIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"PYTHON", "RUBY", "JAVA"})
-    void aCancelledTaskTakesNoTicket(TransactionFiles language) throws IOException {
-        TransactionDriver driver = waitForTicket(language, "cancelled");
+    @CsvSource({"PYTHON, cancelled", "PYTHON, cancelled-pool", "RUBY, cancelled", "JAVA, cancelled"})
+    void aCancelledTaskTakesNoTicket(TransactionFiles language, String settings) throws IOException {
+        TransactionDriver driver = waitForTicket(language, settings);
         awaitWaiters(1);
 
         driver.sendLine("cancel");
