@@ -530,10 +530,13 @@ class WaitingTest {
     private List<Wait> lineBehindASlowAttempt() {
         other.ask(set("jobs", 0, "100"));
         cluster.nodes().forEach(node -> cluster.syncDelay(node, 50));
-        List<Wait> waits = IntStream.range(0, 3)
-                .mapToObj(i -> new Wait(20_000, "decr jobs 1"))
-                .toList();
-        cluster.runMillis(20);
+        List<Wait> waits = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            waits.add(new Wait(20_000, "decr jobs 1"));
+            cluster.runMillis(5); // otherwise the requests could arrive in any order
+        }
+        // A waiter that has seen no read yet makes one attempt when it ends. So let the gateway read the key again.
+        assertThat(new Wait(0, "changed jobs 0").answerWithin(SOON_MILLIS)).isEqualTo("STORED");
         return waits;
     }
 
