@@ -10,6 +10,9 @@ package io.ringleader.store.command;
  * Unix times to the time of the partition, see {@link CommandBatch#payload}.
  */
 public final class CommandWriter {
+    /** The first version of the protocol that has {@link Op#SET_OR_REMOVE}. */
+    public static final int SET_OR_REMOVE_VERSION = 17;
+
     /** Longest key, in bytes. */
     public static final int MAX_KEY_BYTES = 250;
 

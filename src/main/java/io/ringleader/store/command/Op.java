@@ -88,9 +88,6 @@ public final class Op {
      */
     public static final byte SET_OR_REMOVE = 34;
 
-    /** The first version of the protocol that has {@link #SET_OR_REMOVE}. */
-    public static final int SET_OR_REMOVE_VERSION = 17;
-
     /** The names of the operations, ordered by code. The first name belongs to code 1. */
     private static final String[] NAMES =
             ("GET GAT SET ADD REPLACE CAS APPEND PREPEND DELETE INCR DECR TOUCH FLUSH_ALL FETCH STORE REMOVE "

@@ -14,7 +14,7 @@ import io.ringleader.lab.sim.TextClient;
 import io.ringleader.net.CapturedLog;
 import io.ringleader.node.OneThreadCluster;
 import io.ringleader.storage.ClusterFile;
-import io.ringleader.store.command.Op;
+import io.ringleader.store.command.CommandWriter;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -133,7 +133,7 @@ class RefusedNoreplySetTest {
 
         assertThat(client.value(KEY)).isNull();
         assertThat(cluster.stats(1, "stats settings"))
-                .containsEntry("cluster_version", String.valueOf(Op.SET_OR_REMOVE_VERSION - 1));
+                .containsEntry("cluster_version", String.valueOf(CommandWriter.SET_OR_REMOVE_VERSION - 1));
         requireRemovals(0); // only the result of the new command tells of the removal
     }
 
