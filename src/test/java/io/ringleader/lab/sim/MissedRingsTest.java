@@ -20,7 +20,6 @@ class MissedRingsTest {
     MissedRingsTest() {
         cluster.proxies().begin(ProxyPlan.usual(1, 100), new Random(1), new Coverage());
         cluster.proxies().awaitLinks();
-        scene.watchNodes(100);
         faults.begin(scene, new Coverage());
     }
 
@@ -30,8 +29,11 @@ class MissedRingsTest {
         scene.heal(trouble -> true);
     }
 
+    /** The operators date a change by their looks at the ring before and after it. */
     private void addNode() {
+        scene.operators().rings();
         cluster.apply(3, 1, 2, 3, 4);
+        scene.operators().rings();
     }
 
     @Test

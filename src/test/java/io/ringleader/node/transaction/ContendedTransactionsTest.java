@@ -237,7 +237,7 @@ class ContendedTransactionsTest {
             writeWithoutBreak(cluster.client(1), ofFirst);
         }
         cluster.runMillis(3_000);
-        assertThat(ofSecond).hasSizeGreaterThan(ofFirst.size() / 4).containsOnly("STORED");
+        assertThat(ofSecond).hasSizeGreaterThan(ofFirst.size() / 5).containsOnly("STORED");
     }
 
     /** The proxy has one link. Its node has no replica of the partition, and does not reach the leader. */

@@ -63,7 +63,7 @@ public final class Operators {
     }
 
     /** Returns all rings that were seen in force, the newest last. */
-    List<RingRecord> rings() {
+    public List<RingRecord> rings() {
         RingRecord newest = cluster.ring();
         RingRecord last = rings.get(rings.size() - 1);
         if (newest.version() > last.version()) {
