@@ -24,8 +24,7 @@ import java.nio.charset.StandardCharsets;
 final class PartitionDump implements KeyListSource {
     private static final byte[] NOTHING = {};
     private static final int PIECE_BYTES = 256 << 10;
-    /** Each partition counts the delay of a flush by itself. The backup allows for this difference between the partitions. */
-    private static final long FLUSH_SPREAD_MILLIS = 5_000;
+    private static final long FLUSH_SPREAD_MILLIS = 1_000L * TransactionHolds.FLUSH_SPREAD_SECONDS;
 
     private record Piece(byte[] bytes, byte[] end) {}
 
@@ -163,7 +162,7 @@ final class PartitionDump implements KeyListSource {
             captured.release();
             return new Piece(NOTHING, line("SERVER_ERROR transactions are not held in partition " + partition));
         }
-        if (waiter != null && mayBeHalfFlushed(captured)) {
+        if (waiter != null && store.partitions > 1 && mayBeHalfFlushed(captured)) {
             Marks.reached("a backup meets a flush");
             captured.release();
             return new Piece(NOTHING, line("SERVER_ERROR a flush_all is emptying the partitions"));
@@ -185,11 +184,11 @@ final class PartitionDump implements KeyListSource {
 
     /**
      * Returns whether a {@code flush_all} may have emptied only some partitions at the moment of a backup. The backup then tries
-     * again. An immediate flush succeeds only if each emptied partition keeps its hold until all partitions are empty. A delayed
-     * flush has no hold, so the partitions that are not empty yet refuse the backup.
+     * again. A flush with little or no delay succeeds only if each partition keeps its hold until all partitions have the flush.
+     * After that, the partitions that are not empty yet refuse the backup, because their flush is due soon.
      */
     private static boolean mayBeHalfFlushed(SnapshotCapture captured) {
-        return captured.isHeldByAny(TransactionHolds::isOfFlush) || captured.isFlushDueWithin(FLUSH_SPREAD_MILLIS);
+        return captured.hasHold(TransactionHolds::mayBeOfFlush) || captured.isFlushDueWithin(FLUSH_SPREAD_MILLIS);
     }
 
     private byte[] noReplica() {

@@ -11,7 +11,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.IntPredicate;
 
 /**
  * Writes and reads the {@link Transactions} in a partition's snapshot: the records, the {@link LockBans}, and any
@@ -79,7 +78,7 @@ public final class TransactionSnapshot {
      *
      * @param snapshot the bytes that {@link #of} has written
      */
-    public static boolean isHeldByAny(IntPredicate holders, byte[] snapshot) {
+    public static boolean isHeldBy(int holder, byte[] snapshot) {
         if (snapshot.length == 0) {
             return false;
         }
@@ -91,7 +90,7 @@ public final class TransactionSnapshot {
         }
         LockBans saved = new LockBans(hash -> {});
         saved.readFrom(in);
-        return saved.isHeldByAny(holders);
+        return saved.isHeldBy(holder);
     }
 
     /**

@@ -665,7 +665,7 @@ class RouterTest extends RouterHarness {
 
     @Test
     void aFailedFlushTellsHowManyPartitionsHaveDoneIt() {
-        beginFlush("flush_all 5\r\n");
+        beginFlush("flush_all 60\r\n");
         side.fail(side.next(), Status.DISK_FULL);
         side.answer(side.next(), Result.OK);
         assertThat(client.heard())

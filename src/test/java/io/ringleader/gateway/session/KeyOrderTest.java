@@ -181,7 +181,7 @@ class KeyOrderTest {
 
     @Test
     void aFlushWaitsForEarlierCommandsAndLaterCommandsWaitForIt() {
-        says("delete " + other, "flush_all 5", "get " + other);
+        says("delete " + other, "flush_all 60", "get " + other);
         side.answer(only(true, 1), Result.DELETED);
         side.answer(only(false, 0), Result.MISS); // the node waits for the settings of the cluster
         side.answer(take(true, 0), Result.OK);

@@ -164,7 +164,7 @@ class PipelineExecutorTest extends SessionHarness {
 
     @Test
     void aFlushThatFailsEverywhereReportsTheUnknownOutcome() {
-        beginFlush("flush_all 5\r\n");
+        beginFlush("flush_all 60\r\n");
         side.fail(side.next(), Status.REFUSED);
         side.fail(side.next(), Status.TOO_LARGE);
         assertThat(client.heard()).startsWith("SERVER_ERROR outcome unknown, it may have been applied");
@@ -172,7 +172,7 @@ class PipelineExecutorTest extends SessionHarness {
 
     @Test
     void aFlushThatNoPartitionHasAppliedSaysSo() {
-        beginFlush("flush_all 5\r\n");
+        beginFlush("flush_all 60\r\n");
         side.fail(side.next(), Status.REFUSED);
         side.fail(side.next(), Status.REFUSED);
         assertThat(client.heard()).startsWith("SERVER_ERROR not applied");

@@ -56,7 +56,7 @@ class RareMomentsTest {
     void aBackupThatMeetsAFlushHasNoHalfOfIt() {
         assertReached(DisturbedBackups.MEETS_FLUSH, Map.of(), cluster -> {
             DisturbedBackups backups = new DisturbedBackups(cluster, random, coverage);
-            List.of(0, 0, 0, 0, 1).forEach(backups::flush);
+            List.of(0, 0, 0, 0, 1, 1, 1, 1).forEach(backups::flush);
         });
     }
 

@@ -16,6 +16,8 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,6 +76,22 @@ class BackupBesideFlushTest {
         assertThat(backUp()).isIn(0L, (long) partitions);
     }
 
+    /** One leader learns of the flush only when the others have emptied their partitions. */
+    @Test
+    void aBackupWaitsForAFlushThatTakesLongerThanItsDelay() throws Exception {
+        start(16);
+        cluster.world().clogLink(proxy.host, SimCluster.host(cluster.followerOf(0)), 200);
+        List<String> answers = new ArrayList<>();
+        client.send("flush_all 1", answers::add);
+        cluster.runMillis(20);
+        cluster.nodes().forEach(node -> cluster.world().clogLink(proxy.host, SimCluster.host(node), 2_000));
+        cluster.runMillis(1_200);
+
+        assertThat(backUp()).isZero();
+
+        assertThat(answers).containsExactly("OK");
+    }
+
     @Test
     void aBackupWaitsForAFlushThatOutlastsItsHolds() throws Exception {
         start(PARTITIONS);
@@ -104,14 +122,51 @@ class BackupBesideFlushTest {
         assertThat(cluster.nowMillis() - beganMillis).isLessThan(500);
     }
 
-    private void keepFlushing() {
-        client.send("flush_all 2", answer -> cluster.world().after(1_000, this::keepFlushing));
+    private void repeat(TextClient sender, String command, long pauseMillis) {
+        sender.send(command, answer -> cluster.world().after(pauseMillis, () -> repeat(sender, command, pauseMillis)));
+    }
+
+    @Test
+    void noFlushDelaysTheBackupOfOnePartition() throws Exception {
+        start(1);
+        repeat(client, "flush_all 2", 1_000);
+        cluster.runMillis(100);
+
+        assertThat(backUp()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"flush_all, 100", "flush_all 2, 3000"})
+    void aBackupSucceedsBetweenTwoFlushes(String flush, long pauseMillis) throws Exception {
+        start(16);
+        repeat(client, flush, pauseMillis);
+        cluster.runMillis(100);
+
+        assertThat(backUp()).isZero();
+    }
+
+    /** A pause stays in a partition without transactions after its time is over. */
+    @Test
+    void thePausesOfGetsDoNotPreventABackup() throws Exception {
+        start(PARTITIONS);
+        String sets = TextClient.set(cluster.keyOf(0, 0), 0, "v") + "\r\n" + TextClient.set(cluster.keyOf(1, 0), 0, "v")
+                + "\r\n";
+        for (int writer = 0; writer < 3; writer++) {
+            repeat(proxy.client(), TextClient.transaction(sets), 0);
+        }
+        String keys = IntStream.range(0, PARTITIONS)
+                .mapToObj(partition -> cluster.keyOf(partition, 0))
+                .collect(joining(" "));
+        repeat(client, "get " + keys, 0);
+        cluster.runMillis(1_000);
+
+        assertThat(backUp()).isEqualTo(PARTITIONS);
     }
 
     @Test
     void aBackupThatAlwaysMeetsAFlushFailsAndSaysWhy() {
         start(PARTITIONS);
-        keepFlushing();
+        repeat(client, "flush_all 2", 1_000);
         cluster.runMillis(100);
 
         assertThatThrownBy(this::backUp).hasMessageContaining("a flush_all is emptying the partitions");

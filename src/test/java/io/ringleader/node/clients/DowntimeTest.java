@@ -357,6 +357,37 @@ class DowntimeTest {
         assertThat(secondsLeft()).isBetween(448L, 450L);
     }
 
+    /** The note with the wrong time may also be from the previous process. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClockThatWasCorrectedOnAFullDiskEndsNoLock(boolean restarts) {
+        begin(1);
+        cluster.skew(1, -HOUR_MILLIS);
+        lock(600);
+        cluster.runMillis(NOTED_MILLIS);
+        cluster.disk(1).faults().failWrites(write -> write.path().startsWith(ClockFile.NAME));
+        if (restarts) {
+            killAllFor(0);
+            startAll();
+        }
+        cluster.skew(1, 0);
+        cluster.runMillis(NOTED_MILLIS);
+        rebootAll(0);
+        assertThat(secondsLeft()).isBetween(530L, 600L);
+    }
+
+    @Test
+    void aFullDiskKeepsANoteThatIsStillRight() {
+        begin(1);
+        lock(600);
+        cluster.runMillis(NOTED_MILLIS);
+        cluster.disk(1).faults().failWrites(write -> write.path().startsWith(ClockFile.NAME));
+        cluster.stop(1);
+        cluster.runMillis(NOTED_MILLIS);
+        rebootAll(0);
+        assertThat(secondsLeft()).isBetween(535L, 538L);
+    }
+
     @Test
     void withoutARebootTheWallClockDoesNotCount() {
         begin(1);

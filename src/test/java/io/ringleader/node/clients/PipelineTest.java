@@ -43,7 +43,7 @@ class PipelineTest extends SessionHarness {
                 "touch SECOND 1",
                 "gat 1 SECOND",
                 "get SECOND",
-                "flush_all 5",
+                "flush_all 60",
                 "set SECOND 0 -1 1\r\n1",
                 "mg SECOND v",
                 "mg SECOND N30 v",
@@ -70,12 +70,12 @@ class PipelineTest extends SessionHarness {
                 "gat 1 FIRST",
                 "get FIRST",
                 "mg FIRST",
-                "flush_all 5"
+                "flush_all 60"
             })
     void aSetWaitsForOtherCommandsInOtherPartitions(String command) {
         says(command + "\r\nset SECOND 0 0 1\r\n1\r\n");
-        int partitions = command.equals("flush_all 5") ? ClientSide.PARTITIONS : 1;
-        if (command.equals("flush_all 5")) { // first a flush reads the partition with the settings
+        int partitions = command.equals("flush_all 60") ? ClientSide.PARTITIONS : 1;
+        if (command.equals("flush_all 60")) { // first a flush reads the partition with the settings
             side.answer(side.next(), Result.MISS);
         }
         assertThat(side.asked).as("the set would overtake it").hasSize(partitions);
@@ -87,7 +87,7 @@ class PipelineTest extends SessionHarness {
     }
 
     private static byte codeFor(String command) {
-        if (command.equals("flush_all 5")) {
+        if (command.equals("flush_all 60")) {
             return Result.OK;
         }
         return command.contains("noreply") ? Result.NOT_FOUND : Result.MISS;

@@ -20,9 +20,9 @@ class LockBansTest {
     @Test
     void holdsAndAwaitedKeysKeepTheirReleasedBytes() {
         bans.await(2, 0xb, 0);
-        bans.hold(1, 0x10);
+        bans.hold(1, 0, 0x10);
         bans.await(1, 0xa, 0);
-        bans.hold(2, 0x20);
+        bans.hold(2, 0, 0x20);
         ByteWriter out = new ByteWriter();
         bans.writeTo(out);
         assertThat(out.toByteArray()).isEqualTo(RELEASED);

@@ -81,17 +81,22 @@ public final class DisturbedBackups {
         client.send(TextClient.transaction(sets), stored::add);
         cluster.runUntil(() -> !stored.isEmpty(), patienceMillis(), "the transaction before a flush is answered");
         if (stored.contains("STORED")) {
+            long delayMillis = 1_000L * delaySeconds;
             delayOneLeader(server);
             List<String> answers = new ArrayList<>();
             client.send("flush_all " + delaySeconds, answers::add);
-            cluster.runMillis(1_000L * delaySeconds + random.nextInt(10));
+            long stallMillis = random.nextBoolean() ? 0 : delayMillis + random.nextInt(500, 1_500);
+            if (stallMillis > 0) {
+                stallSoon(server, stallMillis);
+            }
+            cluster.runMillis(delayMillis + random.nextInt(10));
             Map<String, Content> items = backUp();
             cluster.runUntil(() -> !answers.isEmpty(), patienceMillis(), "a flush beside a backup is answered");
             List<String> kept = keys.stream().filter(items::containsKey).toList();
             if (answers.contains("OK") && !kept.isEmpty() && !kept.equals(keys)) {
                 throw cluster.failure("A backup has half a flush: it has only " + kept + " of " + keys);
             }
-            cluster.runMillis(1_000L * delaySeconds); // until the last partition is empty
+            cluster.runMillis(stallMillis + delayMillis); // until the last partition is empty
         }
         client.close();
     }
@@ -106,6 +111,15 @@ public final class DisturbedBackups {
             long millis = Draws.pick(random, 0, 100, 250, 250);
             cluster.world().clogLink(SimCluster.host(server), SimCluster.host(leader), millis);
         }
+    }
+
+    /** Stalls all links of the gateway, because it would send its commands around a single stalled link. */
+    private void stallSoon(int server, long millis) {
+        cluster.runMillis(random.nextInt(10, 50));
+        cluster.note("all messages of " + SimCluster.host(server) + " are delayed for " + millis + " ms");
+        cluster.nodes().stream()
+                .filter(node -> node != server)
+                .forEach(node -> cluster.world().clogLink(SimCluster.host(server), SimCluster.host(node), millis));
     }
 
     /** A proxy that is not ready first holds a command for the default timeout. The check Answers judges the time of each answer. */

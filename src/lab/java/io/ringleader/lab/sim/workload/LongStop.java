@@ -12,8 +12,10 @@ import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.fault.TimeFaults;
+import io.ringleader.loop.Clock;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Raft;
+import io.ringleader.storage.ClockFile;
 import io.ringleader.store.PartitionStore;
 import java.io.IOException;
 import java.util.Collections;
@@ -65,6 +67,9 @@ public final class LongStop {
 
     /** @param start starts a node */
     public void run(IntConsumer start) {
+        if (cluster.ring().replicas() == 1 && random.nextBoolean()) {
+            correctClockWithoutNotes(holders().getFirst());
+        }
         String code = cluster.keyOf(partition, 7_001);
         String lock = cluster.keyOf(partition, 7_002);
         long beganMillis = cluster.fastestMillis();
@@ -101,6 +106,27 @@ public final class LongStop {
         requireNoEarlyEnd(lock, beganMillis);
         ask("delete " + code);
         cluster.awaitEqualReplicas();
+    }
+
+    /** Corrects a wall clock while the node cannot write its notes. The checks of expiry excuse each error of a noted wall time. */
+    private void correctClockWithoutNotes(int node) {
+        MachineClock clock = cluster.clock(node);
+        long offsetMillis = clock.offsetMillis();
+        long errorMillis = pick(random, 60_000, 3_600_000);
+        cluster.skew(node, offsetMillis - errorMillis);
+        cluster.runMillis(NOTED_MILLIS);
+        cluster.disk(node).faults().failWrites(write -> write.path().startsWith(ClockFile.NAME));
+        cluster.skew(node, offsetMillis);
+        cluster.runMillis(NOTED_MILLIS);
+        cluster.finishDiskWork(node);
+        ClockFile.read(cluster.disk(node)).map(ClockFile::taken).ifPresent(noted -> {
+            long ageMillis = (clock.monotonicNanos() - noted.monotonicNanos()) / Clock.NANOS_PER_MILLI;
+            if (clock.wallMillis() - noted.wallMillis() - ageMillis > errorMillis / 2) {
+                throw cluster.failure("The note of node " + node + " outlasts the correction of its wall clock");
+            }
+        });
+        cluster.disk(node).faults().failWrites(_ -> false);
+        cluster.runMillis(NOTED_MILLIS);
     }
 
     /** The replicas may disagree about the time now, and any replica may answer the read of a transaction. */
