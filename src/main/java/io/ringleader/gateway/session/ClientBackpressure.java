@@ -14,6 +14,8 @@ import java.nio.ByteBuffer;
 final class ClientBackpressure implements Budget.Waiter {
     /** If the commands in the queue take this much memory, the session reads no more. */
     private static final int QUEUE_MAX_BYTES = 1 << 20;
+    /** A part of a {@link DividedGet} may take this much for each key of a burst, which makes 1 MiB. */
+    private static final long PART_BYTES_PER_KEY = 1 << 10;
     /** The largest size of a command for one key of a get or gat. */
     private static final int KEY_COMMAND_BYTES = 270;
     /** A longer request is read ahead only if its command would have room. */
@@ -43,6 +45,8 @@ final class ClientBackpressure implements Budget.Waiter {
     private final CommandDeadline deadline;
     /** For the commands in the queue. */
     private final Budget.Claim claim;
+    /** The most that the keys of one request count in the budget. The reserve has room for this much. */
+    private final long partMaxBytes;
 
     // The request that has asked for admission last
     private RequestType type = RequestType.COMMANDS;
@@ -73,6 +77,9 @@ final class ClientBackpressure implements Budget.Waiter {
         deadline = parts.deadline;
         wakeSession = parts.wakeSession;
         claim = services.memory().commands.claim(this);
+        partMaxBytes = Math.min(
+                services.limits().keysPerBurst() * PART_BYTES_PER_KEY,
+                services.memory().commands.size().reserveBytes());
     }
 
     // ---- admission
@@ -137,26 +144,37 @@ final class ClientBackpressure implements Budget.Waiter {
         if (queue.isEmpty()) {
             return claimOrWait();
         }
-        return isSingleRead() && quietGets.blockQueue() ? claimForQuietGet() : claimIfSpare();
+        return !isPartFull() && (quietGets.blockQueue() && mayBeNextKeys() ? claimForNextKeys() : claimIfSpare());
     }
 
-    private boolean isSingleRead() {
-        return type == RequestType.COMMANDS && commands == 1 && !isWrite;
+    /** Whether the request is a read of one key, or the next burst of a get. The queue must not be empty. */
+    private boolean mayBeNextKeys() {
+        return type == RequestType.COMMANDS && !isWrite && (commands == 1 || lastCommand().isOfLongGet);
     }
 
-    /** Whether the request that waits in the input buffer is a read of one key. */
+    private Command lastCommand() {
+        return queue.get(queue.tail() - 1);
+    }
+
+    /** Whether the request that waits in the input buffer may continue the last read in the queue. */
     boolean isReadStalled() {
-        return client.isStalled() && isSingleRead();
+        return client.isStalled() && mayBeNextKeys();
+    }
+
+    /** Whether the request that has asked last continues the reads in the queue, and must wait until some are answered. */
+    boolean isPartFull() {
+        return queue.chargedBytes() + bytes > partMaxBytes
+                && mayBeNextKeys()
+                && lastCommand().mayHaveNextKey();
     }
 
     /**
-     * Claims room for another key of a request of {@link QuietGets}. The request waits in the budget like a {@code get}, because
-     * it could show a part of a transaction if it were divided. The reserve has room for all its keys.
+     * Claims room for more keys of the request in the queue, see {@link QuietGets}. These keys wait in the budget like the first
+     * keys, because a request that is divided can no longer start over.
      */
-    private boolean claimForQuietGet() {
+    private boolean claimForNextKeys() {
         partition = ClientMemory.SEVERAL_PARTITIONS;
-        return queue.size() < services.pipelineMaxCommands()
-                && claim.grow(queue.chargedBytes() + bytes, ClientMemory.lane(partition));
+        return claim.grow(queue.chargedBytes() + bytes, ClientMemory.lane(partition));
     }
 
     /** Claims room for a request behind other commands. Such a request does not wait in the budget. */

@@ -173,8 +173,8 @@ final class PipelineExecutor implements ResultHandler {
         if (next.isSentWrite) {
             return true; // it has begun in an earlier step, behind a read that is now repeated
         }
-        boolean beginsQuietGet = next.get == null && next.isQuietRead() && !transaction.isOpen();
-        if (beginsQuietGet && !(step.admits(next) && quietGets.join(number, backpressure.isReadStalled(), nowNanos))) {
+        boolean mustJoin = next.get == null && quietGets.mayBeginWith(next, number) && !transaction.isOpen();
+        if (mustJoin && !(step.admits(next) && join(number, nowNanos))) {
             return false;
         }
         if (!earlierWrites.admit(number, nowNanos)) {
@@ -186,6 +186,11 @@ final class PipelineExecutor implements ResultHandler {
             case TRANSACTION -> oneShots.admit(next);
             case SOLO -> solo.admit(next);
         };
+    }
+
+    private boolean join(long first, long nowNanos) {
+        boolean isReadStalled = backpressure.isReadStalled();
+        return quietGets.join(first, isReadStalled, isReadStalled && backpressure.isPartFull(), nowNanos);
     }
 
     // ---- 2. Send the commands

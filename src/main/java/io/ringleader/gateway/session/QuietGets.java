@@ -8,10 +8,12 @@ import io.ringleader.loop.Clock;
  *
  * <ul>
  * <li>at a command that is not a quiet read, such as {@code mn}. If this command is a read, it is the request's last key;
- * <li>after as many keys as the queue holds;
  * <li>after {@link #SILENCE_NANOS} without input, because the protocol does not require an end;
  * <li>after half of the command timeout, so that a client that keeps sending keys gets its answers.
  * </ul>
+ *
+ * <p>This class also joins the bursts of a long {@code get}, which ends with its line. If the queue has no room for all keys of a
+ * request, the request becomes a {@link DividedGet}.
  */
 final class QuietGets {
     private static final long SILENCE_NANOS = 50 * Clock.NANOS_PER_MILLI;
@@ -20,21 +22,25 @@ final class QuietGets {
     private final ClientServices services;
     private final ClientConnection client;
     private final CommandQueue queue;
+    private final Runnable wakeSession;
     private final SessionTimer alarm;
 
     /** The first read of the request that waits for its end; {@link #NONE} if no request waits. */
     private long unfinished = NONE;
-    /** All commands from {@link #unfinished} up to this number are quiet reads. */
+    /** All commands from {@link #unfinished} up to this number are keys of the request. */
     private long searched;
     /** Since when the request has been waiting for its client. */
     private long sinceNanos;
     /** How much input the session had parsed at its last acknowledgement. */
     private long acknowledgedBytes;
+    /** Null unless the last request was too long for the queue, and its last part has not begun. */
+    private DividedGet divided;
 
     QuietGets(ClientServices services, ClientConnection client, CommandQueue queue, Runnable wakeSession) {
         this.services = services;
         this.client = client;
         this.queue = queue;
+        this.wakeSession = wakeSession;
         alarm = new SessionTimer(services.loop(), wakeSession);
     }
 
@@ -43,30 +49,63 @@ final class QuietGets {
         return unfinished == queue.head();
     }
 
+    /** Whether a request or a later part may begin with this command, so that the command needs a call of {@link #join}. */
+    boolean mayBeginWith(Command command, long number) {
+        return command.mayHaveNextKey() || (isLaterPart(number) && command.isSingleRead());
+    }
+
+    private boolean isLaterPart(long first) {
+        return divided != null && divided.continuesAt(first);
+    }
+
     /**
-     * Joins the reads of the request that begins with this quiet read. Returns false if the request has not ended yet.
+     * Joins the reads of the request or part that begins with this read. Returns false if they cannot be sent yet.
      *
      * @param isReadStalled whether the next command in the input is a read that waits for memory
+     * @param isPartFull whether this read gets no memory until earlier commands are answered
      */
-    boolean join(long first, boolean isReadStalled, long nowNanos) {
+    boolean join(long first, boolean isReadStalled, boolean isPartFull, long nowNanos) {
+        if (isLaterPart(first) && first != queue.head()) {
+            return false; // the first part may still start over
+        }
         if (unfinished != first) {
             unfinished = first;
             searched = first;
             sinceNanos = nowNanos;
+            divided = isLaterPart(first) ? divided : null;
         }
-        searched = endOfQuietReads(first, Math.min(searched, queue.tail()));
-        if (searched == queue.tail() && !isFull(first, searched) && awaitMore(isReadStalled, nowNanos)) {
+        searched = endOfKeys(first, Math.min(searched, queue.tail()));
+        boolean hasNextPart = searched == queue.tail() && isPartFull && first == queue.head();
+        if (hasNextPart ? awaitIndexes(nowNanos) : searched == queue.tail() && awaitMore(isReadStalled, nowNanos)) {
             return false;
         }
         unfinished = NONE;
-        long end = withLastRead(first, searched);
-        if (end - first > 1) {
-            MultiKeyGet get = new MultiKeyGet(first, (int) (end - first));
-            for (long number = first; number < end; number++) {
-                queue.get(number).joinGet(get);
-            }
+        long end = withLastRead(searched);
+        if (divided != null) {
+            joinGet(divided.addPart(queue, first, end));
+        } else if (end - first > 1) {
+            joinGet(new MultiKeyGet(first, (int) (end - first)));
         }
+        divided = hasNextPart ? divided : null;
         return true;
+    }
+
+    private void joinGet(MultiKeyGet get) {
+        for (long number = get.first; number < get.end; number++) {
+            queue.get(number).joinGet(get);
+        }
+    }
+
+    /** Divides the request, unless it is divided already. Returns whether its first part must still wait. */
+    private boolean awaitIndexes(long nowNanos) {
+        if (divided == null) {
+            divided = new DividedGet(services, wakeSession, nowNanos);
+        }
+        long leftNanos = divided.learningNanos(nowNanos);
+        if (leftNanos > 0) {
+            alarm.setUnlessSet(Math.min(leftNanos, SILENCE_NANOS));
+        }
+        return leftNanos > 0;
     }
 
     /** Returns whether more keys may follow. If so, the session wakes up when the answer may have changed. */
@@ -96,23 +135,21 @@ final class QuietGets {
         if (first.get != null) {
             return first.get.end;
         }
-        return first.isQuietRead() ? withLastRead(head, endOfQuietReads(head, head)) : head + 1;
+        return first.isQuietRead() ? withLastRead(endOfKeys(head, head)) : head + 1;
     }
 
-    private long endOfQuietReads(long first, long from) {
+    /** Returns the number behind the successive quiet reads, or behind the keys of the line. The search begins at {@code from}. */
+    private long endOfKeys(long first, long from) {
+        boolean isLine = queue.get(first).isOfLongGet;
         long end = from;
-        while (queue.has(end) && !isFull(first, end) && queue.get(end).isQuietRead()) {
+        while (queue.has(end) && queue.get(end).mayHaveNextKey() && queue.get(end).isOfLongGet == isLine) {
             end++;
         }
         return end;
     }
 
-    private long withLastRead(long first, long end) {
-        return queue.has(end) && !isFull(first, end) && queue.get(end).isSingleRead() ? end + 1 : end;
-    }
-
-    private boolean isFull(long first, long end) {
-        return end - first >= services.pipelineMaxCommands();
+    private long withLastRead(long end) {
+        return queue.has(end) && queue.get(end).isSingleRead() ? end + 1 : end;
     }
 
     /** Makes single reads of a request that is not accepted yet. The next step joins them again, as far as they are still reads. */

@@ -14,7 +14,7 @@
  * <pre>
  *   a request has no memory          ClientBackpressure, LongGetMemory
  *   a result has no memory           ReplyMemory, StepMemory
- *   a command is sent again          RepeatedReads, MultiKeyGet, RepeatedGats
+ *   a command is sent again          RepeatedReads, MultiKeyGet, DividedGet, RepeatedGats
  *   a command fails                  CommandDeadline, ErrorReplies, LocalReplies
  *   a client gives up, or is slow    AbandonDetector, CommandCanceller, SlowClientCloser
  *   a command waits before it begins QuietGets, NoreplyBarrier, UnawaitedWrites

@@ -72,10 +72,10 @@ class QuietGetsTest extends SessionHarness {
     }
 
     @Test
-    void aFullQueueEndsTheRequest() {
-        int most = side.services.pipelineMaxCommands();
-        client.says(quiet(key).repeat(most + 1));
-        assertThat(askedKeys()).isEqualTo(most);
+    void aRequestMayHaveMoreKeysThanAPipelineHasCommands() {
+        int keys = side.services.pipelineMaxCommands() + 1;
+        client.says(quiet(key).repeat(keys) + "mn\r\n");
+        assertThat(askedKeys()).isEqualTo(keys);
     }
 
     @Test

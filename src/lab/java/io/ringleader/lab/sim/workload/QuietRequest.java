@@ -26,8 +26,12 @@ final class QuietRequest {
     private final Consumer<Optional<Map<String, Content>>> then;
     private final Map<String, Content> found = new TreeMap<>();
 
-    private QuietRequest(TextClient client, Consumer<Optional<Map<String, Content>>> then) {
+    /** A long request pauses about as often as a short request. */
+    private final int pauseOneIn;
+
+    private QuietRequest(TextClient client, int keys, Consumer<Optional<Map<String, Content>>> then) {
         this.client = client;
+        pauseOneIn = Math.max(3, keys - 1);
         this.then = then;
     }
 
@@ -38,7 +42,7 @@ final class QuietRequest {
             World world,
             Random random,
             Consumer<Optional<Map<String, Content>>> then) {
-        QuietRequest request = new QuietRequest(client, then);
+        QuietRequest request = new QuietRequest(client, keys.size(), then);
         client.forgetGaps();
         request.sendRest(keys, world, random);
         client.expect(request::onAnswer);
@@ -51,7 +55,7 @@ final class QuietRequest {
         }
         client.sendOnly("mg " + keys.get(0) + " v f k q\r\n");
         Runnable rest = () -> sendRest(keys.subList(1, keys.size()), world, random);
-        if (random.nextInt(3) > 0) {
+        if (random.nextInt(pauseOneIn) > 0) {
             rest.run();
         } else {
             world.after(1 + random.nextInt(PAUSE_MAX_MILLIS), rest);

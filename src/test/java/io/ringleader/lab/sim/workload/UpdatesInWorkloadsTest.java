@@ -6,6 +6,7 @@ import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.Sight;
 import io.ringleader.lab.sim.fault.Scene;
 import io.ringleader.lab.sim.fault.TimeFaults;
+import io.ringleader.mark.Marks;
 import io.ringleader.node.OneThreadCluster;
 import java.util.Map;
 import java.util.Random;
@@ -51,6 +52,30 @@ class UpdatesInWorkloadsTest {
         WholeTransactions clients = new WholeTransactions(cluster.withLatency(), random, coverage, false);
         clients.pauseMaxMillis = 2;
         run(clients, 10_000, Sight.WHOLE_QUIET_GETS);
+    }
+
+    @Tag("check")
+    @Test
+    void getsInSeveralPartsShowWholeTransactions() {
+        Marks.Simulator shortBursts = new Marks.Simulator() {
+            @Override
+            public void reached(String place) {
+                coverage.saw(place);
+            }
+
+            @Override
+            public int size(String name, int least, int usual) {
+                return name.equals("keys in a burst of a get") ? least : usual;
+            }
+        };
+        Marks.simulate(shortBursts, () -> {
+            OneThreadCluster small = OneThreadCluster.running(1).withLatency();
+            WholeTransactions clients = new WholeTransactions(small, random, coverage, false);
+            clients.pauseMaxMillis = 2;
+            clients.start(1);
+            small.runMillis(10_000);
+        });
+        assertThat(coverage.count("a get is divided into parts")).isPositive();
     }
 
     @Test
