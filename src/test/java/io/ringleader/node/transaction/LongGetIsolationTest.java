@@ -161,14 +161,16 @@ class LongGetIsolationTest {
         assertThat(readers.values()).noneMatch(reader -> reader.text().contains(CHANGED));
     }
 
-    /** All keys in between have one partition, so the first part does not ask the partition of the last key. */
+    /** All keys in between have one partition, so the first part neither starts over nor asks the partition of the last key. */
     @Test
     void aTransactionThatHasJustEndedAtAnotherGatewayDoesNotMakeARequestFail() {
         for (Library library : Library.values()) {
-            assertThat(writer.ask(nextTransaction())).isEqualTo("STORED");
+            String value = "<" + ++version + ">";
+            assertThat(writer.ask(Bank.transaction(TextClient.set(last, 0, value))))
+                    .isEqualTo("STORED");
             assertThat(values(read(library, keys(KEYS_OF_THREE_PARTS, "{absent}"))))
                     .as("%s", library)
-                    .containsExactly("<" + version + ">", "<" + version + ">");
+                    .containsExactly("<1>", value);
         }
     }
 
