@@ -16,6 +16,7 @@ enum Difference {
     /** Random scripts have no exptime above 2^31 - 1. */
     FAR_DATES("keeps an item until"),
     UNSIGNED_NEGATIVE_EXPTIMES("takes the last 365 days"),
+    FLUSH_DELAY_HAS_32_BITS("refuses a delay of"),
     LONG_KEY_IN_GET("answers a key that is too long"),
     LONG_LINE_GETS_AN_ERROR("sends an error before"),
     GET_LINE_HAS_AN_END("limits the line"),

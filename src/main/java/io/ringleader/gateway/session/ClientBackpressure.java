@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 final class ClientBackpressure implements Budget.Waiter {
     /** If the commands in the queue take this much memory, the session reads no more. */
     private static final int QUEUE_MAX_BYTES = 1 << 20;
-    /** A part of a {@link DividedGet} may take this much for each key of a burst, which makes 1 MiB. */
+    /** A part of a {@link DividedGet} has room for one burst of keys of this size: 1 MiB by default. */
     private static final long PART_BYTES_PER_KEY = 1 << 10;
     /** The largest size of a command for one key of a get or gat. */
     private static final int KEY_COMMAND_BYTES = 270;

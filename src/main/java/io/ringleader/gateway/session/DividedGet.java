@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * at another gateway would seem new, and would fail a later part.
  */
 final class DividedGet {
-    /** The get may not need a partition that is down. This limit is below the shortest usual timeout of client libraries. */
+    /** A partition that is down must not stall a get that has no key in it. This limit is below the shortest usual timeout of client libraries. */
     private static final long LEARNING_MAX_NANOS = 400 * Clock.NANOS_PER_MILLI;
     /** Learning takes at most 1 / LEARNING_SHARE of a short command timeout. */
     private static final int LEARNING_SHARE = 4;
