@@ -92,7 +92,7 @@ class FailureKindTest {
     void aSlowSeedFailsButGoesOnThroughTheCheckOfLinearizability() {
         long seed = Seeds.withHistory().findFirst().orElseThrow();
 
-        Outcome outcome = Simulation.runWith(seed, FailureKindTest::beSlow);
+        Outcome outcome = Simulation.runWith(seed, (cluster, _) -> beSlow(cluster));
 
         assertThat(outcome.passed()).isFalse();
         assertThat(outcome.verdict()).isPresent();
@@ -101,7 +101,7 @@ class FailureKindTest {
 
     @Test
     void aFailureOfTimingDoesNotHideALaterFailureOfSafety() {
-        Outcome outcome = Simulation.runWith(1, cluster -> {
+        Outcome outcome = Simulation.runWith(1, (cluster, answers) -> {
             beSlow(cluster);
             cluster.world().after(2, () -> {
                 throw cluster.failure("A write is lost");
@@ -126,8 +126,8 @@ class FailureKindTest {
 
     @Test
     void aKnownFaultDoesNotHideALaterFailureOfSafety() {
-        Outcome outcome = Simulation.runWith(1, cluster -> {
-            meetKnownFault(cluster);
+        Outcome outcome = Simulation.runWith(1, (cluster, answers) -> {
+            meetKnownFault(cluster, answers);
             cluster.world().after(2, () -> {
                 throw cluster.failure("A write is lost");
             });
@@ -136,14 +136,13 @@ class FailureKindTest {
         assertThat(outcome.toString()).contains("FAILED, SAFETY", "known faults [timeout per piece]");
     }
 
-    private static void meetKnownFault(SimCluster cluster) {
-        long waitedMillis = 2 * cluster.options().commandTimeoutMillis;
-        cluster.world()
-                .after(
-                        1,
-                        () -> cluster.clientHost()
-                                .judgeAt(1)
-                                .answered("get" + " k".repeat(1_024), 0, 0, "END", waitedMillis));
+    /** Plants an answer of two pieces, each of which has taken a whole timeout. */
+    private static void meetKnownFault(SimCluster cluster, Answers answers) {
+        long timeoutMillis = cluster.options().commandTimeoutMillis;
+        cluster.world().after(1, () -> {
+            answers.onPiece(SimCluster.host(1), cluster.nowMillis() - timeoutMillis);
+            cluster.clientHost().judgeAt(1).answered("get" + " k".repeat(1_024), 0, 0, "END", 2 * timeoutMillis);
+        });
     }
 
     private static void beSlow(SimCluster cluster) {

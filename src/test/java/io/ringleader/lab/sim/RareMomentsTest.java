@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each scene of the simulator must reach the rare place for which it is made. A scene fails by itself if a node does wrong. */
-@Tag("slow")
 @Tag("check")
 class RareMomentsTest {
     private static final int PARTITIONS = 4;

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One transaction has stored an item in each partition. Then a client of a proxy sends {@code flush_all}, and a backup begins. */
-@Tag("slow")
 @Tag("check")
 class BackupBesideFlushTest {
     private static final int PARTITIONS = 4;

@@ -108,7 +108,6 @@ class ReturningNodeTest {
      * A small chunk has 4 KB, and the client writes about 8 KB per round trip. With only small chunks, the log would outgrow each
      * snapshot during its transfer, and node 3 would get one snapshot after the other.
      */
-    @Tag("slow")
     @Tag("check")
     @Test
     void aDistantNodeWithANewDiskCatchesUpWhileAClientKeepsWriting() {

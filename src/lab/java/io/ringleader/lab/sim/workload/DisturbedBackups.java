@@ -26,6 +26,8 @@ public final class DisturbedBackups {
 
     private static final String HOLDS_WRITES = Coverage.MARK + "a backup begins to hold writes";
     private static final long LOOK_MICROS = 200;
+    /** A delay interrupts no hold if it hits a node that the backup does not need. */
+    private static final int BACKUPS_MAX = 4;
 
     private final SimCluster cluster;
     private final Random random;
@@ -43,9 +45,12 @@ public final class DisturbedBackups {
     public void interruptHold() {
         TimedCounters counters = new TimedCounters(cluster, random, "interrupted");
         counters.start(1);
-        Consumer<Map<String, Content>> judge = counters.beforeBackup(true);
-        delayAtHold(coverage.count(HOLDS_WRITES));
-        judge.accept(backUp());
+        long interruptions = coverage.count(INTERRUPTED);
+        for (int i = 0; i < BACKUPS_MAX && coverage.count(INTERRUPTED) == interruptions; i++) {
+            Consumer<Map<String, Content>> judge = counters.beforeBackup(true);
+            delayAtHold(coverage.count(HOLDS_WRITES));
+            judge.accept(backUp());
+        }
         counters.stop();
         cluster.runUntil(counters::isAnswered, patienceMillis(), "the writes beside a backup are answered");
     }
