@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.Schema;
 import io.ringleader.lab.sim.ClusterOptions;
+import io.ringleader.lab.sim.Coverage;
+import io.ringleader.lab.sim.DrawnSizes;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.mark.Marks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -48,7 +52,6 @@ class IndependentPipelinesTest {
         private final Supplier<List<String>> pipelines;
         private long sentMillis;
         private long longestMillis;
-        private int answered;
 
         Sender(SimProxy at, Supplier<List<String>> pipelines) {
             this.pipelines = pipelines;
@@ -69,7 +72,6 @@ class IndependentPipelinesTest {
                 errors.add(answer);
             } else if (client.waiting() == 0) {
                 longestMillis = longestMillis();
-                answered++;
                 send();
             }
         }
@@ -189,14 +191,16 @@ class IndependentPipelinesTest {
         setPopularKeys(20, 2).forEach(each -> each.requireServedWithin(500));
     }
 
-    /** Without turns, their runs abort each other, and only about 300 pipelines are answered. */
     @Tag("check")
     @Test
     void threeBusyProxiesTakeTurnsAtPopularKeys() {
-        start(3);
-        List<Sender> senders = setPopularKeys(3, 16);
-        senders.forEach(each -> each.requireServedWithin(500));
-        assertThat(senders.stream().mapToInt(each -> each.answered).sum()).isGreaterThan(500);
+        Coverage coverage = new Coverage();
+        Marks.simulate(new DrawnSizes(1, 0, Map.of(), coverage), () -> {
+            start(3);
+            setPopularKeys(3, 16).forEach(each -> each.requireServedWithin(500));
+        });
+        assertThat(coverage.count(Coverage.MARK + "a merged run waits for its turn"))
+                .isPositive();
     }
 
     /** Partitions refuse a run for large values as they do for locked keys, but waiting for a turn would not help. */
