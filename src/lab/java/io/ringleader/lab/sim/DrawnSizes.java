@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Answers the {@link Marks} of the product in one run: draws its sizes, and counts the rare places that it reaches. */
-final class DrawnSizes implements Marks.Simulator {
+public final class DrawnSizes implements Marks.Simulator {
     private final long seed;
     private final Coverage coverage;
     /** The probability that a size is smaller than usual. */
@@ -23,7 +23,7 @@ final class DrawnSizes implements Marks.Simulator {
     private final Set<String> smaller = new TreeSet<>();
 
     /** @param planned the sizes that are not drawn here */
-    DrawnSizes(long seed, double share, Map<String, Integer> planned, Coverage coverage) {
+    public DrawnSizes(long seed, double share, Map<String, Integer> planned, Coverage coverage) {
         sizes.putAll(planned);
         this.seed = seed;
         this.share = share;
