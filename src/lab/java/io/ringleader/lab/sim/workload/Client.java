@@ -110,7 +110,7 @@ final class Client implements Conversation.Listener {
             silent = certainlyAnswered ? 0 : silent + 1;
             if (request.form() == Form.NEVER) {
                 workload.journal.hearsNothing(request);
-                if (workload.mayLackMemory && request.bytes().startsWith("set ")) {
+                if (isRefusableSet(request)) {
                     workload.journal.mayRemove(number, request.key(0));
                 }
             }
@@ -119,6 +119,13 @@ final class Client implements Conversation.Listener {
             conversation.send(sent);
             judge.sent("", false);
         }
+    }
+
+    /** A set with {@code noreply} removes its item if the memory is full, or if its value is too large. */
+    private boolean isRefusableSet(ClientRequest request) {
+        String[] words = request.bytes().split(" +", 6);
+        return words[0].equals("set")
+                && (workload.mayLackMemory || Long.parseLong(words[4]) > workload.mix.itemMaxBytes());
     }
 
     /**
