@@ -55,8 +55,9 @@ class RepartitionedRingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"16, true", "32, true", "96, true", "8, false", "64, false", "192, false"})
-    void theDataOverrulesOnlyAFileFromBeforeARepartition(int partitions, boolean follows) throws ConfigException {
+    @CsvSource({"16, true", "32, true", "96, true", "8, true", "64, false", "192, false"})
+    void theDataOverrulesOnlyAFileThatMayBeFromBeforeARepartition(int partitions, boolean follows)
+            throws ConfigException {
         RingRecord stored = doubled().repartitioned(96, false);
         assertThat(stored.partitioningMistake(file(3, "partitions = " + partitions)
                                 .following(stored)
@@ -79,6 +80,17 @@ class RepartitionedRingTest {
                         .partitioningMistake(doubled().withFirstPartitions(0))
                         .orElseThrow())
                 .contains("first_partitions = 16");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 16, false", "1, 16, true", "4, 16, true", "1, 4, false", "16, 1, false"})
+    void theFirstPartitionsMayOnlyRiseToThePartitions(int inForce, int next, boolean isAccepted)
+            throws ConfigException {
+        RingRecord ring = file(3, "").ringRecord();
+        assertThat(ring.withFirstPartitions(inForce)
+                        .partitioningMistake(ring.withFirstPartitions(next))
+                        .isEmpty())
+                .isEqualTo(isAccepted);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.ringleader.lab.sim;
 
 import io.ringleader.cli.client.Members;
+import io.ringleader.cli.client.PlacementRepair;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.repartition.Repartition;
 import io.ringleader.config.ClusterConfig;
@@ -53,6 +54,12 @@ final class CalmRepartition {
         require("STORED", ofWaiter.get(0));
         require("done", TextClient.valueOf(ask(holder, "get calm:work")));
         regulars.finish();
+        cluster.runUntil(
+                () -> PlacementRepair.of(cluster.ring())
+                        .filter(repair -> repair.moves() == 0)
+                        .isEmpty(),
+                PATIENCE_MILLIS,
+                "a repair of the placement that moves no replica is in force");
     }
 
     private TextClient connect() {
@@ -74,7 +81,7 @@ final class CalmRepartition {
                 members, file.peerSecret(), target, Set.of(), line -> cluster.note("repartition: " + line));
         try {
             command.plan();
-            command.carryOut();
+            command.finish(command.carryOut());
         } catch (CommandFailedException | InterruptedException e) {
             throw cluster.failure(FailureKind.LIVENESS, "A repartition of a healthy cluster fails: " + e.getMessage());
         }

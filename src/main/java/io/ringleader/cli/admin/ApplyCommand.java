@@ -57,6 +57,7 @@ public final class ApplyCommand extends Subcommand {
         ClusterConfig config = ConfigFile.load(file);
         RingClient client = new RingClient(config);
         RingChange change = RingChange.of(config.ringRecord(), client);
+        change.warning().ifPresent(err()::println);
         if (!change.problems().isEmpty() && !force) {
             change.problems().forEach(err()::println);
             err().println("Nothing has changed.");

@@ -34,6 +34,7 @@ public final class PlanCommand extends Subcommand {
         settings.describe(config.settings()).forEach(out()::println);
         out().flush();
         settings.warnings(config.settings()).forEach(err()::println);
+        change.warning().ifPresent(err()::println);
         change.problems().forEach(err()::println);
         return change.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }

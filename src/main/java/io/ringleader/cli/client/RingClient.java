@@ -20,26 +20,25 @@ public final class RingClient {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int REPORT_MILLIS = 2_000;
 
-    private final ClusterConfig config;
-    private final Outside outside;
-    private final Optional<String> login;
+    private final Members members;
+    private final Optional<String> secret;
     /** The node that has accepted the last order gets the next order first, so a frozen node delays a command only once. */
     private int lastAcceptor;
 
     /** @param config has the addresses of the nodes */
     public RingClient(ClusterConfig config) {
-        this(config, Outside.REAL);
+        this(Members.of(config, Outside.REAL), config.peerSecret());
     }
 
-    public RingClient(ClusterConfig config, Outside outside) {
-        this.outside = outside;
-        this.config = config;
-        login = NodeTarget.login(config);
+    /** @param members must have the name of the cluster */
+    public RingClient(Members members, Optional<String> secret) {
+        this.members = members;
+        this.secret = secret;
     }
 
     /** Returns the ring in force, which is the newest ring that any node of the configuration file knows. */
     public RingRecord inForce() throws InterruptedException {
-        List<NodeReport> reports = NodeTarget.ask(NodeTarget.of(config.ringRecord(), outside), login, REPORT_MILLIS);
+        List<NodeReport> reports = NodeTarget.ask(members.given(), members.login(), REPORT_MILLIS);
         Members.requireOneCluster(reports);
         return NodeReport.ringOf(reports)
                 .orElseThrow(() -> new CommandFailedException("no node of the file knows the ring: "
@@ -51,20 +50,20 @@ public final class RingClient {
 
     /** Puts the ring into force. The replicas move after this method has returned. */
     public void apply(RingRecord ring) {
-        send(RingOrder.of(ring, config.name(), config.peerSecret()), "the ring", " Nothing has changed.");
+        send(RingOrder.of(ring, members.name().orElseThrow(), secret), "the ring", " Nothing has changed.");
     }
 
     public void apply(SettingsOrder order) {
-        send(order.encode(config.name(), config.peerSecret()), "the change of the settings", "");
+        send(order.encode(members.name().orElseThrow(), secret), "the change of the settings", "");
     }
 
     private void send(byte[] order, String subject, String afterRefusal) {
-        List<NodeTarget> targets = new ArrayList<>(NodeTarget.of(config.ringRecord(), outside));
+        List<NodeTarget> targets = new ArrayList<>(members.given());
         targets.sort(Comparator.comparing(target -> target.id() != lastAcceptor));
         List<String> refusals = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (NodeTarget target : targets) {
-            try (NodeConnection node = new NodeConnection(target, login, TIMEOUT_MILLIS)) {
+            try (NodeConnection node = new NodeConnection(target, members.login(), TIMEOUT_MILLIS)) {
                 String reply = node.store("append " + RingOrder.KEY, order);
                 if (reply.equals("STORED")) {
                     lastAcceptor = target.id();
@@ -92,14 +91,14 @@ public final class RingClient {
     public List<NodeTarget> nodes(RingRecord... rings) {
         Map<Integer, NodeTarget> targets = new TreeMap<>();
         for (RingRecord ring : rings) {
-            NodeTarget.of(ring, outside).forEach(target -> targets.put(target.id(), target));
+            NodeTarget.of(ring, members.outside()).forEach(target -> targets.put(target.id(), target));
         }
-        NodeTarget.of(config.ringRecord(), outside).forEach(target -> targets.putIfAbsent(target.id(), target));
+        members.given().forEach(target -> targets.putIfAbsent(target.id(), target));
         return List.copyOf(targets.values());
     }
 
     /** Asks all nodes of these rings and of the configuration file for their statistics. */
     public List<NodeReport> reports(RingRecord... rings) throws InterruptedException {
-        return NodeTarget.ask(nodes(rings), login, REPORT_MILLIS);
+        return NodeTarget.ask(nodes(rings), members.login(), REPORT_MILLIS);
     }
 }

@@ -7,6 +7,7 @@ import io.ringleader.cli.admin.RingChange;
 import io.ringleader.cli.admin.SettingsChange;
 import io.ringleader.cli.admin.UpgradeAdvice;
 import io.ringleader.cli.client.NodeReport;
+import io.ringleader.cli.client.PlacementRepair;
 import io.ringleader.cli.client.RepartitionState;
 import io.ringleader.cli.kubernetes.Observed.Phase;
 import io.ringleader.cli.kubernetes.Observed.Pod;
@@ -50,7 +51,7 @@ record NextStep(Wanted wanted, Observed seen) {
         Optional<Closure> unfinished = RepartitionState.unfinished(
                 seen.reports().stream().filter(report -> ring.has(report.id())).toList());
         boolean isFileOld = ring.descendsFrom(file.ring())
-                && ring.partitioningMistake(file.ring()).isPresent();
+                && file.ring().partitioningMistake(ring).isPresent();
         if (unfinished.isEmpty() && !isFileOld) {
             return Optional.empty();
         }
@@ -187,7 +188,10 @@ record NextStep(Wanted wanted, Observed seen) {
             return new Action.Wait("Not all nodes are up. " + String.join(" ", absences));
         }
         RingRecord next = wanted.ring(ring, zones.get()::zoneOf).withVersion(ring.version() + 1);
-        if (isUnsafeShrink(ring, next)) {
+        Optional<RingRecord> repaired = PlacementRepair.automatic(ring, seen.reports());
+        if (repaired.isPresent() && haveAllSnapshots() && awaitReplicas(ring).isEmpty()) {
+            return apply(ring, repaired.get()); // with more nodes, the repair would move replicas
+        } else if (isUnsafeShrink(ring, next)) {
             return new Action.Refuse("With " + wanted.nodes() + " nodes, one machine would hold a majority of a"
                     + " partition. Keep " + ring.nodes().size() + " nodes, and first spread the pods "
                     + wanted.names().pod(1) + " to " + wanted.names().pod(wanted.nodes())
@@ -205,10 +209,16 @@ record NextStep(Wanted wanted, Observed seen) {
                 .or(this::removeSparePods)
                 .or(this::replacePod)
                 .or(this::applySettings)
+                .or(() -> repaired.map(
+                        _ -> new Action.Wait("The nodes are writing the snapshots of their new partitions.")))
                 .or(() -> wanted.otherPartitionsThan(ring).map(Action.RaisePartitions::new))
                 .orElseGet(() -> zones.get().isSafer(next, ring)
                         ? apply(ring, next)
                         : new Action.Done(ring, zones.get().warning(ring, seen.hasOtherZones())));
+    }
+
+    private boolean haveAllSnapshots() {
+        return seen.reports().stream().allMatch(node -> node.general().missingSnapshots() == 0);
     }
 
     /** A ring with a dead node is not safe either, so such a node may always be removed. */

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the report about a new configuration file before it is applied. Each of the four partitions has a gigabyte. */
 class RingChangeTest {
@@ -61,6 +63,37 @@ class RingChangeTest {
         change.print(new PrintWriter(text));
         assertThat(text.toString()).contains("can use 64 %", "without them: [4].", "load_factor = 1.0");
         assertThat(change.problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, 3, 4, true",
+        "1, 1, 4, true",
+        "2, 3, 5, true",
+        "2, 3, 6, false",
+        "16, 3, 4, false",
+        "1, 1, 3, false",
+        "1, 4, 4, false",
+        "1, 5, 4, false"
+    })
+    void onlyGrowthThatNeedsMorePartitionsGetsAWarning(int partitions, int before, int after, boolean warns) {
+        RingChange change = RingChange.of(ring(2, partitions, before), ring(3, partitions, after), List.of());
+        assertThat(change.warning()
+                        .filter(text -> text.contains("repartition first"))
+                        .isPresent())
+                .isEqualTo(warns);
+    }
+
+    @Test
+    void aRepairOfThePlacementDuringAnUpgradeIsAProblem() {
+        RingRecord split = ring(1, 1, 3).repartitioned(4, false);
+        ReportDraft old = node(1, 8 * GIB);
+        old.fields("stats settings").put("cluster_version", "16");
+        assertThat(RingChange.of(split, split.withFirstPartitions(4).withVersion(3), ReportDraft.parseAll(old))
+                        .problems())
+                .singleElement()
+                .asString()
+                .contains("Finish the upgrade");
     }
 
     @Test

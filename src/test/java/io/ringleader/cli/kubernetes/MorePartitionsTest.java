@@ -2,6 +2,7 @@ package io.ringleader.cli.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.cli.client.PlacementRepair;
 import io.ringleader.config.RingRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,13 +32,17 @@ class MorePartitionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"24, false", "8, true", "16, true"})
-    void aRepartitionReplacesNoPod(int partitions, boolean hasKeys) {
-        RingRecord expected = world.ring.repartitioned(partitions, hasKeys);
+    @CsvSource({"24, false, 3", "8, true, 2", "16, true, 3"})
+    void aRepartitionReplacesNoPod(int partitions, boolean hasKeys, int version) {
+        RingRecord expected = world.ring
+                .repartitioned(partitions, hasKeys)
+                .withFirstPartitions(partitions)
+                .withVersion(version);
         want(3, partitions, hasKeys);
         assertThat(world.settle()).isInstanceOf(Action.Done.class);
         assertThat(ringOfFile()).isEqualTo(world.ring).isEqualTo(expected);
-        assertThat(world.writes).hasOnlyElementsOfTypes(Action.WriteFile.class, Action.RaisePartitions.class);
+        assertThat(world.writes)
+                .hasOnlyElementsOfTypes(Action.WriteFile.class, Action.RaisePartitions.class, Action.ApplyRing.class);
     }
 
     @Test
@@ -57,8 +62,51 @@ class MorePartitionsTest {
         assertThat(world.settle()).isInstanceOf(Action.Done.class);
         assertThat(ringOfFile())
                 .isEqualTo(world.ring)
-                .returns(8, RingRecord::firstPartitions)
+                .returns(16, RingRecord::firstPartitions)
                 .returns(32, RingRecord::partitions);
+    }
+
+    @Test
+    void aRepairOfThePlacementThatMovesReplicasIsLeftToTheOperator() {
+        want(5, 16, false);
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
+        assertThat(PlacementRepair.of(world.ring).orElseThrow().moves()).isPositive();
+    }
+
+    @Test
+    void thePlacementIsRepairedOnlyAfterTheUpgrade() {
+        world.clusterVersion = 16;
+        want(3, 16, false);
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
+        assertThat(world.ring.firstPartitions()).isEqualTo(8);
+        world.clusterVersion = 17;
+        assertThat(world.settle()).isInstanceOf(Action.Done.class);
+        assertThat(world.ring.firstPartitions()).isEqualTo(16);
+    }
+
+    @Test
+    void theRepairOfThePlacementAndHelmWaitForTheSnapshots() {
+        world.missingSnapshots = 1;
+        want(3, 16, false);
+        assertThat(world.settle()).isInstanceOf(Action.Wait.class).asString().contains("snapshots");
+        assertThat(world.ring.firstPartitions()).isEqualTo(8);
+    }
+
+    @Test
+    void aNodeThatDiesBeforeTheFileHasTheRepairCanBeRemoved() {
+        world.want(4, World.SETTINGS + "cluster.replicas = 4");
+        world.settle();
+        world.allowsOutage = true;
+        world.want(4, World.SETTINGS.replace("= 8", "= 16") + "cluster.replicas = 4");
+        for (int step = 0; step < 20 && world.ring.firstPartitions() != 16; step++) {
+            world.step();
+        }
+        assertThat(world.ring.firstPartitions()).isEqualTo(16);
+        assertThat(ringOfFile().firstPartitions()).isEqualTo(8);
+        world.dead.add(4);
+        want(3, 16, false);
+        world.settle();
+        assertThat(world.ring.nodeIds()).containsExactly(1, 2, 3);
     }
 
     @Test

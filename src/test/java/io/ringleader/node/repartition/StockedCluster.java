@@ -34,6 +34,7 @@ public final class StockedCluster extends OneThreadCluster {
     public static final String DRAIN = "Waiting";
     public static final String CUT = "Cutting";
     public static final String SWITCH = "Starting";
+    static final String REPAIR = "Placing";
 
     static final Closure EIGHT = new Closure(8, false);
 
@@ -92,10 +93,13 @@ public final class StockedCluster extends OneThreadCluster {
 
     /** Runs the command to its end, which {@link #repartition} does not await. */
     void repeatCommand() throws InterruptedException {
-        Repartition command = command(EIGHT, config().peerSecret());
+        runToTheEnd(EIGHT);
+    }
+
+    Repartition.Outcome runToTheEnd(Closure target, Integer... without) throws InterruptedException {
+        Repartition command = command(target, config().peerSecret(), without);
         command.plan();
-        command.carryOut();
-        command.awaitSnapshots();
+        return command.finish(command.carryOut());
     }
 
     /** Returns how many replicas of the node have only a stub. */

@@ -31,7 +31,7 @@ final class Repartitions implements Nemesis.Plan {
         if (!isUnfinished(cluster)) {
             return kill;
         }
-        List<String> lines = LINES.get(finished(cluster));
+        List<String> lines = LINES.get(cluster.repartitions());
         List<Fault> faults = new ArrayList<>(kill.faults());
         faults.add(0, new Fault.Repartitioned(lines.get(random.nextInt(lines.size())), random.nextInt(3) == 0));
         return new Attack(NAME + "+kill", faults, false);
@@ -39,11 +39,6 @@ final class Repartitions implements Nemesis.Plan {
 
     @Override
     public boolean isUnfinished(NamespaceCluster cluster) {
-        return finished(cluster) < LINES.size();
-    }
-
-    /** Only a repartition raises the version of the ring. */
-    private static int finished(NamespaceCluster cluster) {
-        return cluster.ringVersion() - 1;
+        return cluster.repartitions() < LINES.size();
     }
 }

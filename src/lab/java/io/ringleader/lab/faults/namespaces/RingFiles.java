@@ -36,6 +36,7 @@ final class RingFiles implements AutoCloseable {
             Map.of("cluster.name", "\"namespaces\"", "cluster.peer_secret", "\"known to all of these nodes\""));
 
     private Ring ring;
+    private int repartitions;
     /** A running {@code ringleader apply --wait} or {@code repartition}, or null if there is none. */
     private Process change;
 
@@ -152,6 +153,7 @@ final class RingFiles implements AutoCloseable {
             return !change.isAlive() && change.exitValue() == 0;
         });
         change = null;
+        repartitions++;
         for (String name : List.of("cluster.partitions", "ring.version", "ring.first_partitions")) {
             Matcher value = Pattern.compile(" " + name.substring(name.indexOf('.') + 1) + " = (\\d+)")
                     .matcher(said());
@@ -161,6 +163,10 @@ final class RingFiles implements AutoCloseable {
             settings.put(name, Integer.parseInt(value.group(1)));
         }
         write(nodes);
+    }
+
+    int repartitions() {
+        return repartitions;
     }
 
     private void startRepartition() throws IOException {

@@ -88,7 +88,7 @@ public final class Operators {
     /**
      * Starts the new nodes, and then asks one node after the other to put the ring into force, until a node accepts it.
      */
-    void order(RingRecord next) {
+    public void order(RingRecord next) {
         if (overfills(next) || !scene.atlas().expect(next)) {
             return;
         }
@@ -228,7 +228,7 @@ public final class Operators {
         for (int node : cluster.nodes()) {
             if (cluster.isUp(node) && cluster.node(node).ring().isEmpty()) {
                 RingRecord file = cluster.configurationInForce(node).ringRecord();
-                boolean isOutdated = ring.partitioningMistake(file).isPresent();
+                boolean isOutdated = file.partitioningMistake(ring).isPresent();
                 if (!ring.has(node) && isOutdated) {
                     cluster.putAway(node);
                 } else if (ring.has(node) && (isOutdated || cluster.probe(node).isReplaced())) {
