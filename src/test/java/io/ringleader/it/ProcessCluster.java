@@ -327,7 +327,7 @@ final class ProcessCluster {
             for (Map<String, String> digest : digests) {
                 String index = digest.get(partition + ":applied_index");
                 String value = digest.get(partition + ":digest");
-                String other = byIndex.putIfAbsent(index, value);
+                String other = byIndex.putIfAbsent(index + " " + digest.get(partition + ":digest_format"), value);
                 if (other != null && !other.equals(value)) {
                     throw new AssertionError("Replicas of partition " + partition + " differ after entry " + index
                             + ": digest " + value + " and " + other + ".");

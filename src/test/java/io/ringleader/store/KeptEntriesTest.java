@@ -276,6 +276,17 @@ class KeptEntriesTest {
                 "store snapshot 8");
     }
 
+    @Test
+    void aSnapshotWithoutOrderAndItsDigestNeverChange() {
+        PartitionStore store = applied(OF_27D0EF0, new ByteWriter());
+        KeptBytes.assertKept("store snapshot without order", Results.snapshot(store.beginCaptureByPage()));
+        PartitionStore restored = Results.restore(PARTITION, KeptBytes.of("store snapshot without order"));
+        assertThat(Results.snapshot(restored)).isEqualTo(KeptBytes.of("store snapshot"));
+        ByteWriter digest = new ByteWriter();
+        digest.putLong(restored.beginCaptureByPage().digest());
+        KeptBytes.assertKept("digest 261", digest.toByteArray());
+    }
+
     private static void requireState(List<String> commands, String results, String snapshot) {
         ByteWriter written = new ByteWriter();
         PartitionStore store = applied(commands, written);

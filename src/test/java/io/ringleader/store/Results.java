@@ -83,7 +83,10 @@ public final class Results {
     }
 
     public static byte[] snapshot(PartitionStore store) {
-        return snapshot(store.beginCapture());
+        SnapshotCapture capture = store.beginCapture();
+        byte[] bytes = snapshot(capture);
+        capture.release();
+        return bytes;
     }
 
     public static PartitionStore restore(int partition, byte[] snapshot) {

@@ -129,7 +129,7 @@ class StoreSnapshotTest {
         refuses(8, with(snapshot, 0, 0), "The snapshot is of partition 7, not of partition 8.");
         refuses(
                 with(snapshot, 9, 2),
-                "The snapshot of a partition has format version 2; this release reads versions 5 to 8.");
+                "The snapshot of a partition has format version 2; this release reads versions 5 to 8 and 261 to 264.");
         refuses(
                 with(with(snapshot, 0, 0), 0, 'X'),
                 "This is not a snapshot of a partition: it begins with 58494e4753544f52 instead of 52494e4753544f52.");

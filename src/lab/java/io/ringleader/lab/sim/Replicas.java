@@ -24,8 +24,11 @@ record Replicas(SimCluster cluster) {
     String difference() {
         SortedMap<String, String> first = new TreeMap<>();
         for (int id : cluster.nodes()) {
-            for (Map.Entry<String, String> digest : digests(id).entrySet()) {
-                String known = first.putIfAbsent(digest.getKey(), digest.getValue());
+            SortedMap<String, String> digests = digests(id);
+            for (Map.Entry<String, String> digest : digests.entrySet()) {
+                // Only digests of the same format can be compared.
+                String name = digest.getKey() + " " + digests.get(digest.getKey() + "_format");
+                String known = first.putIfAbsent(name, digest.getValue());
                 if (known != null && !known.equals(digest.getValue())) {
                     return digest.getKey() + " is " + known + ", but on node " + id + " " + digest.getValue();
                 }

@@ -13,6 +13,7 @@ import io.ringleader.store.CaptureItems;
 import io.ringleader.store.SnapshotCapture;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.item.Item;
+import io.ringleader.store.item.UnreadPages;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -123,6 +124,7 @@ public final class KeyDumps {
                 } else {
                     store.captureAfter(
                             partition,
+                            true,
                             (next, capture) -> snapshotLoop.execute(() -> begin(next, capture, taker)),
                             () -> snapshotLoop.execute(this::endForMemory));
                 }
@@ -147,6 +149,15 @@ public final class KeyDumps {
         }
 
         private void writePiece(KeyListSource.Taker taker) {
+            try {
+                byte[] lines = nextLines();
+                pass(taker, lines, linesLeft == 0 ? Replies.END : null);
+            } catch (UnreadPages.Revoked _) {
+                pass(taker, NOTHING, KeyListSource.NO_MEMORY);
+            }
+        }
+
+        private byte[] nextLines() {
             ByteWriter out = new ByteWriter();
             long aheadMillis = store.times.aheadOfWallMillis(partition);
             while (items != null && out.length() < Marks.size("bytes of a piece of a list of keys", 16, PIECE_BYTES)) {
@@ -157,7 +168,7 @@ public final class KeyDumps {
                     linesLeft--;
                 }
             }
-            pass(taker, out.toByteArray(), linesLeft == 0 ? Replies.END : null);
+            return out.toByteArray();
         }
 
         private void pass(KeyListSource.Taker taker, byte[] piece, byte[] end) {

@@ -14,12 +14,13 @@ import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.item.Item;
 import io.ringleader.store.item.ItemRecord;
 import io.ringleader.store.item.KeyRecord;
+import io.ringleader.store.item.UnreadPages;
 import java.nio.charset.StandardCharsets;
 
 /**
  * Sends all items of one partition for a backup, as they were when the backup requested them, or at the moment that the request
  * awaits. The items are sent in pieces: the next piece is made only when the client has read the previous piece. Items that are overwritten in the
- * meantime stay in memory until the last piece was made.
+ * meantime stay in memory until their page is sent, see {@link UnreadPages}.
  */
 final class PartitionDump implements KeyListSource {
     private static final byte[] NOTHING = {};
@@ -93,7 +94,11 @@ final class PartitionDump implements KeyListSource {
                 byte[] piece = state.next(pieceBytes());
                 pass(taker, piece, piece.length == 0 ? Replies.END : null);
             } else {
-                writePiece(taker);
+                try {
+                    writePiece(taker);
+                } catch (UnreadPages.Revoked _) {
+                    pass(taker, NOTHING, NO_MEMORY);
+                }
             }
             isRequested = true;
         });
@@ -113,7 +118,8 @@ final class PartitionDump implements KeyListSource {
     private void capture() {
         SnapshotCapture captured = store.captureForReader(
                 partition,
-                cached == Administration.Cached.NEEDED ? null : () -> snapshotLoop.execute(this::omitCached),
+                !isOfState, // the tools of release 1.3.0 read a state only in order
+                cached != Administration.Cached.NEEDED,
                 () -> snapshotLoop.execute(this::endForMemory));
         snapshotLoop.execute(() -> {
             first = begin(captured);
@@ -125,12 +131,6 @@ final class PartitionDump implements KeyListSource {
         if (asking != null && first != null) {
             hasPassedFirst = true;
             pass(asking, first.bytes, first.end);
-        }
-    }
-
-    private void omitCached() {
-        if (capture != null && capture.hasCache()) {
-            capture.omitCached();
         }
     }
 
@@ -172,8 +172,8 @@ final class PartitionDump implements KeyListSource {
             state = new StatePieces(captured.encoder());
             return new Piece(line("STATE " + store.times.aheadOfWallMillis(partition)), null);
         }
-        if (cached == Administration.Cached.OMITTED) {
-            omitCached();
+        if (cached == Administration.Cached.OMITTED && captured.hasCache()) {
+            captured.pages.omitCached();
         }
         // CaptureItems skips the items that had expired at the time of the capture or at the given time. Pass 0, so
         // that only the time of the capture matters.
@@ -224,7 +224,7 @@ final class PartitionDump implements KeyListSource {
             out.putBytes(records.array(), 0, records.length());
             ItemLines.text("\r\n", out);
         }
-        if (item == null && capture.omitsCached()) {
+        if (item == null && capture.pages.omitsCached()) {
             ItemLines.text("OMITTED\r\n", out);
         }
         pass(taker, out.toByteArray(), item == null ? Replies.END : null);

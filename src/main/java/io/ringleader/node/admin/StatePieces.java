@@ -5,7 +5,7 @@ import io.ringleader.store.command.ByteWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Cuts the snapshot of a partition into replies. The encoder writes whole shards, which may not fit into one reply. */
+/** Cuts the snapshot of a partition into replies. The encoder writes whole items, which may not fit into one reply. */
 final class StatePieces {
     private final SnapshotEncoder encoder;
     private final ByteWriter encoded = new ByteWriter();

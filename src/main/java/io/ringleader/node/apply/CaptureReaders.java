@@ -16,39 +16,30 @@ import java.util.Optional;
 final class CaptureReaders {
     private static final class Reader {
         final SnapshotCapture capture;
-        /** Null if the reader needs all items. */
-        final Runnable omit;
+        final boolean mayOmit;
         /** Null once the reader was told to end. */
         Runnable end;
 
-        boolean isToldToOmit;
-
-        Reader(SnapshotCapture capture, Runnable omit, Runnable end) {
+        Reader(SnapshotCapture capture, boolean mayOmit, Runnable end) {
             this.capture = capture;
-            this.omit = omit;
+            this.mayOmit = mayOmit;
             this.end = end;
-        }
-
-        boolean isFreeingMemory() {
-            return end == null || (isToldToOmit && !capture.omitsCached());
         }
     }
 
     private final ArrayDeque<Reader> readers = new ArrayDeque<>();
 
     /**
-     * Both tasks make the reader release memory, on the loop where it reads.
-     *
-     * @param omit leads to {@link SnapshotCapture#omitCached}; null if the reader needs all items
-     * @param end leads to {@link SnapshotCapture#release}
+     * @param mayOmit whether the reader can do without the cached items
+     * @param end leads to {@link SnapshotCapture#release}, on the loop of the reader. A capture by page is revoked first
      */
-    void add(SnapshotCapture capture, Runnable omit, Runnable end) {
+    void add(SnapshotCapture capture, boolean mayOmit, Runnable end) {
         require(!capture.isReleased(), "nobody reads a released capture");
-        readers.add(new Reader(capture, capture.hasCache() ? omit : null, end));
+        readers.add(new Reader(capture, mayOmit && capture.hasCache(), end));
     }
 
     void forgetReleased() {
-        readers.removeIf(reader -> reader.capture.isReleased());
+        readers.removeIf(reader -> reader.capture.isReleased() || reader.capture.pages.isRevoked());
     }
 
     boolean isEmpty() {
@@ -56,38 +47,43 @@ final class CaptureReaders {
     }
 
     /**
-     * Makes one reader release memory. Does nothing while an earlier reader has not done so yet: perhaps its memory is
-     * enough.
+     * Makes one reader release memory. Does nothing while an earlier reader in order has not done so yet: perhaps its
+     * memory is enough.
      *
      * @param canEvict whether evictions can make room for the old versions of durable items
      */
     void freeMemory(boolean canEvict) {
-        if (readers.stream().anyMatch(Reader::isFreeingMemory) || askNewestToOmitCache()) {
+        if (readers.stream().anyMatch(reader -> reader.end == null) || askNewestToOmitCache()) {
             return;
         }
         // A reader that omits cached items may continue while evictions can make room for it.
         Optional<Reader> oldest = readers.stream()
-                .filter(reader -> !canEvict || !reader.capture.omitsCached())
+                .filter(reader -> !canEvict || !reader.capture.pages.omitsCached())
                 .findFirst();
         if (oldest.isPresent()) {
             Marks.reached("a backup or list is ended to make room");
-            oldest.get().end.run();
-            oldest.get().end = null;
+            end(oldest.get());
         }
     }
 
+    private void end(Reader reader) {
+        reader.capture.pages.revoke();
+        reader.end.run();
+        reader.end = null;
+        forgetReleased();
+    }
+
     /**
-     * Tells the newest reader that may omit cached items to do so, because a backup reads this partition last. Returns
+     * Makes the newest reader that may omit cached items do so, because a backup reads this partition last. Returns
      * whether there is such a reader.
      */
     boolean askNewestToOmitCache() {
         Optional<Reader> newest = readers.stream()
-                .filter(reader -> reader.omit != null && !reader.capture.omitsCached())
+                .filter(reader -> reader.mayOmit && !reader.capture.pages.omitsCached())
                 .reduce((older, newer) -> newer);
-        if (newest.isPresent() && !newest.get().isToldToOmit) {
+        if (newest.isPresent()) {
             Marks.reached("a backup omits cached items to make room");
-            newest.get().isToldToOmit = true;
-            newest.get().omit.run();
+            newest.get().capture.pages.omitCached();
         }
         return newest.isPresent();
     }

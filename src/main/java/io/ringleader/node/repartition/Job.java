@@ -8,6 +8,7 @@ import io.ringleader.ring.Partitioning;
 import io.ringleader.storage.disk.DiskFullException;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.SnapshotCapture;
+import io.ringleader.store.item.UnreadPages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -96,10 +97,10 @@ final class Job {
     }
 
     /**
-     * Passes these replicas to the reader, and then does the last work. Captures only one replica at a time, because a node
-     * keeps room for only one copy. Stops if the reader ends the step.
+     * Passes these replicas to the reader, and then does the last work. Captures only one replica at a time, to save
+     * memory. Stops if the reader ends the step.
      */
-    void read(List<Integer> partitions, Reader reader, Work last) {
+    void read(List<Integer> partitions, boolean isByPage, Reader reader, Work last) {
         if (replicasRead == partitions.size()) {
             inBackground(last);
             return;
@@ -107,11 +108,12 @@ final class Job {
         int wanted = partitions.get(replicasRead);
         stores.captureAfter(
                 wanted - 1,
+                isByPage,
                 (partition, replica) -> inBackground(() -> {
                     readOne(wanted, replica, reader);
                     if (isRunning()) {
                         replicasRead = partitions.indexOf(wanted) + 1;
-                        read(partitions, reader, last);
+                        read(partitions, isByPage, reader, last);
                     }
                 }),
                 () -> {}); // the reader ends soon anyway
@@ -124,6 +126,8 @@ final class Job {
             } else {
                 reader.read(replica);
             }
+        } catch (UnreadPages.Revoked _) {
+            postpone("clients overwrite its partition " + wanted + " faster than it can measure the items");
         } finally {
             if (replica != null) {
                 replica.release();

@@ -7,10 +7,11 @@ import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.Digester;
+import io.ringleader.store.CaptureDigest;
 import io.ringleader.store.SnapshotCapture;
-import io.ringleader.store.StoreSnapshot;
 import io.ringleader.store.command.CommandWriter;
 import io.ringleader.store.command.StateDigest;
+import io.ringleader.store.item.UnreadPages;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -37,7 +38,7 @@ public final class ReplicaComparison implements Digester {
     private static final long COMMAND_BYTES = 32;
     /**
      * How many bytes of a state are read without a pause. Together with the pause, this limits the reading to 100
-     * MiB/s.
+     * MiB/s. There is no pause while old versions of items take more than a slice.
      */
     private static final int SLICE_BYTES = 1 << 20;
 
@@ -49,7 +50,7 @@ public final class ReplicaComparison implements Digester {
      */
     private static final int WAITING_MAX = 8;
 
-    private record Task(SnapshotCapture capture, SnapshotCapture.Digester digester) {}
+    private record Task(SnapshotCapture capture, CaptureDigest digester) {}
 
     private final Environment env;
     private final Clock clock;
@@ -99,7 +100,7 @@ public final class ReplicaComparison implements Digester {
                 capture.release();
                 return;
             }
-            waiting.add(new Task(capture, capture.digester()));
+            waiting.add(new Task(capture, new CaptureDigest(capture)));
             if (waiting.size() == 1) {
                 beganNanos = clock.monotonicNanos();
                 readSlice();
@@ -120,10 +121,14 @@ public final class ReplicaComparison implements Digester {
         Loop loop = env.snapshotLoop();
         Task task = waiting.peek();
         boolean isDropped = task.capture().isReleased();
-        if (!isDropped
-                && task.digester().read(Marks.size("bytes that a comparison reads at once", 2048, SLICE_BYTES))) {
-            loop.schedule(PAUSE_NANOS, this::readSlice);
-            return;
+        try {
+            if (!isDropped
+                    && task.digester().read(Marks.size("bytes that a comparison reads at once", 2048, SLICE_BYTES))) {
+                loop.schedule(task.capture().pages.costBytes() > SLICE_BYTES ? 0 : PAUSE_NANOS, this::readSlice);
+                return;
+            }
+        } catch (UnreadPages.Revoked _) {
+            isDropped = true;
         }
         waiting.poll();
         task.capture().release();
@@ -134,18 +139,19 @@ public final class ReplicaComparison implements Digester {
             logDigest(
                     task.capture().partition(),
                     task.capture().appliedIndex(),
-                    task.digester().value());
+                    task.digester().value(),
+                    task.capture().digestFormat());
         }
         if (!waiting.isEmpty()) {
             loop.schedule(PAUSE_NANOS, this::readSlice);
         }
     }
 
-    private void logDigest(int partition, long index, long value) {
+    private void logDigest(int partition, long index, long value, int format) {
         env.raftLoop().execute(() -> {
             PartitionGroup group = groups.apply(partition);
             if (group != null) {
-                StateDigest digest = new StateDigest(index, group.raft.id(), value, StoreSnapshot.VERSION);
+                StateDigest digest = new StateDigest(index, group.raft.id(), value, format);
                 env.clientLoop()
                         .execute(() -> router.ask(
                                 partition,

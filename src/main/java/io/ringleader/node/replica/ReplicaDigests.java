@@ -24,8 +24,8 @@ public final class ReplicaDigests {
 
     private final int partition;
     private long index;
-    /** By server: the digest of its state after the entry at {@link #index}. */
-    private final Map<Long, Long> values = new TreeMap<>();
+    /** By format and server: the digest of its state after the entry at {@link #index}. */
+    private final Map<Integer, Map<Long, Long>> byFormat = new TreeMap<>();
 
     private final Set<Long> distrusted = new HashSet<>();
     /**
@@ -41,7 +41,8 @@ public final class ReplicaDigests {
     }
 
     /**
-     * Adds the digest of a replica, and compares it with the digests of the other replicas after the same entry.
+     * Adds the digest of a replica, and compares it with the digests of the other replicas after the same entry. Only
+     * digests of the same format are compared, because the nodes do not learn of a new version at the same entry.
      *
      * @param voters the servers that vote. Digests of other servers are ignored
      */
@@ -51,20 +52,21 @@ public final class ReplicaDigests {
         }
         if (digest.index() > index) {
             index = digest.index();
-            values.clear();
+            byFormat.clear();
         }
+        Map<Long, Long> values = byFormat.computeIfAbsent(digest.format(), any -> new TreeMap<>());
         values.put(digest.server(), digest.value());
         Map<Long, List<Long>> servers = new HashMap<>();
         values.forEach((server, value) ->
                 servers.computeIfAbsent(value, any -> new ArrayList<>()).add(server));
         if (servers.size() > 1) {
-            judge(servers, voters);
+            judge(values, servers, voters);
         } else if (values.size() == voters.size()) {
             undecided = false;
         }
     }
 
-    private void judge(Map<Long, List<Long>> servers, List<Long> voters) {
+    private void judge(Map<Long, Long> values, Map<Long, List<Long>> servers, List<Long> voters) {
         List<Long> right = servers.values().stream()
                 .filter(equal -> 2 * equal.size() > voters.size())
                 .findFirst()

@@ -66,12 +66,15 @@ final class ItemStatistics {
         SortedMap<Long, Long> itemsBySize = new TreeMap<>();
         store.readAll(
                 environment.snapshotLoop(),
+                true,
                 (partition, capture) -> {
+                    Map<Long, Long> ofPartition = new HashMap<>(); // the capture may be revoked halfway
                     CaptureItems items = new CaptureItems(capture, store.times.millis(partition));
                     for (Item item = items.next(); item != null; item = items.next()) {
                         long steps = (item.sizeBytes() + SIZE_STEP_BYTES - 1) / SIZE_STEP_BYTES;
-                        itemsBySize.merge(steps * SIZE_STEP_BYTES, 1L, Long::sum);
+                        ofPartition.merge(steps * SIZE_STEP_BYTES, 1L, Long::sum);
                     }
+                    ofPartition.forEach((size, count) -> itemsBySize.merge(size, count, Long::sum));
                 },
                 () -> environment.clientLoop().execute(() -> then.accept(itemsBySize)));
     }

@@ -7,10 +7,14 @@ package io.ringleader.store.command;
  * @param index the index of the last entry that the replica had applied
  * @param server the id of the replica in Raft
  * @param value the hash, see {@code SnapshotCapture.digest}
- * @param format version of the snapshot format, because the digest is a hash of a snapshot. Digests of different
- *     formats cannot be compared
+ * @param format how the hash was computed. Digests of different formats cannot be compared
  */
 public record StateDigest(long index, long server, long value, int format) {
+    /** The hash of a snapshot whose items are in order. Release 1.3.0 ignores all other formats. */
+    public static final int ORDERED_FORMAT = 5;
+    /** The sum of the hashes of the parts of a snapshot, see {@code CaptureDigest}. */
+    public static final int SUM_FORMAT = 261;
+
     static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
 
     public static StateDigest read(long index, byte[] buffer, int at) {

@@ -11,7 +11,7 @@ import java.util.Arrays;
 /**
  * One stored item. This object has no copy of the item, but reads the item's cell in {@link ItemPages}. Any change in
  * the partition, even to another item, may move or overwrite this cell. So this object is valid only until the next
- * change. An item of a {@code SnapshotCapture} is valid until the capture is released. A cell contains, big-endian:
+ * change. An item of a {@code SnapshotCapture} is valid until the capture lets go of its page. A cell contains, big-endian:
  *
  * <pre>
  * u8  keyLength         u8 attributes    u8 access                          u8 state
@@ -28,7 +28,8 @@ import java.util.Arrays;
  *
  * <p>The state of a cell is LIVE, DEAD or PENDING. {@link ItemPages} mark a cell as dead when its item
  * was removed or moved. For PENDING, see {@link Items#deferNewExpiries}. Snapshots contain neither the hints nor the
- * state. Both can change while another thread reads a capture, so only the store thread may read or write them.
+ * state. Both can change while another thread reads a capture, so only the store thread may use them. {@link UnreadPages#next}
+ * is the one exception.
  */
 public final class Item {
     /**

@@ -65,6 +65,7 @@ class StoreHostTest {
         }
         host.readAll(
                 snapshotLoop,
+                true,
                 (partition, capture) -> {
                     seen.add(partition);
                     storeLoop.execute(() -> host.remove(partition));
@@ -95,7 +96,7 @@ class StoreHostTest {
         for (int reader = 1; reader <= 3; reader++) {
             int number = reader;
             SnapshotCapture[] captured = new SnapshotCapture[1];
-            host.captureAfter(-1, (partition, capture) -> captured[0] = capture, () -> {
+            host.captureAfter(-1, true, (partition, capture) -> captured[0] = capture, () -> {
                 seen.add(number);
                 captured[0].release();
             });

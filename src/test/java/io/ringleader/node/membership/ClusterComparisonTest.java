@@ -30,7 +30,7 @@ class ClusterComparisonTest {
             }
             capture.release();
         };
-        cluster.probe(node).store().captureAfter(partition - 1, damage, () -> {});
+        cluster.probe(node).store().captureAfter(partition - 1, true, damage, () -> {});
         cluster.runMillis(1);
         assertThat(changed[0]).isPositive();
     }
@@ -73,5 +73,18 @@ class ClusterComparisonTest {
     void aLeaderWithWrongMemoryIsReplaced() {
         OneThreadCluster cluster = OneThreadCluster.running(2);
         requireRepair(cluster, cluster.config().buildRing().replicas(1).get(0), 1);
+    }
+
+    @Test
+    void aReplicaWhoseDigestHasTheOldFormatStays() {
+        OneThreadCluster cluster = new OneThreadCluster(1, options -> options.partitions = 1);
+        cluster.keepOrderUntil(3, Long.MAX_VALUE);
+        cluster.start().awaitLeaders().set(1, "key", "value");
+        long server = cluster.rafts(3).get(0).id();
+        long before = cluster.probe(1).appliedIndex(0);
+        cluster.probe(cluster.leaderOf(0)).compareReplicas();
+        cluster.runMillis(10_000);
+        assertThat(cluster.probe(1).appliedIndex(0)).as("after three digests").isGreaterThan(before + 3);
+        assertThat(cluster.rafts(3).get(0).id()).isEqualTo(server);
     }
 }

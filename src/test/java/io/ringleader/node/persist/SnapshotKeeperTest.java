@@ -241,7 +241,7 @@ class SnapshotKeeperTest {
         assertThatThrownBy(() -> target.load(3, POINT))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(disk.describe("snapshots/3/"))
-                .hasMessageContaining("has format version 9; this release reads versions 5 to 8.")
+                .hasMessageContaining("has format version 9; this release reads versions 5 to 8 and 261 to 264.")
                 .hasMessageContaining("Start the release that wrote it.")
                 .hasMessageContaining("move this node's data directory away as a whole");
     }

@@ -2,7 +2,6 @@ package io.ringleader.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringleader.store.StoreSnapshot;
 import io.ringleader.store.command.StateDigest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +13,7 @@ class ReplicaDigestsTest {
     private final ReplicaDigests digests = new ReplicaDigests(0);
 
     private void hear(List<Long> voters, long index, long server, long value) {
-        digests.add(new StateDigest(index, server, value, StoreSnapshot.VERSION), voters);
+        digests.add(new StateDigest(index, server, value, StateDigest.ORDERED_FORMAT), voters);
     }
 
     @Test
@@ -27,6 +26,15 @@ class ReplicaDigestsTest {
         assertThat(digests.differ(THREE)).isTrue();
         assertThat(digests.differences()).isEqualTo(1);
         assertThat(digests.differ(List.of(1L, 3L, 4L))).isFalse();
+    }
+
+    @Test
+    void digestsOfDifferentFormatsAreNotCompared() {
+        hear(THREE, 7, 1, 5);
+        hear(THREE, 7, 2, 5);
+        digests.add(new StateDigest(7, 3, 666, StateDigest.SUM_FORMAT), THREE);
+        assertThat(digests.trusted(THREE)).isEqualTo(THREE);
+        assertThat(digests.differences()).isZero();
     }
 
     @Test

@@ -10,8 +10,8 @@ class CapturePinsTest {
     @Test
     void aDroppedArrayCountsUntilTheLastCaptureOfItIsReleased() {
         int madeIn = pins.generation();
-        CapturePins.Pin older = pins.pin(false);
-        CapturePins.Pin newer = pins.pin(false);
+        CapturePins.Pin older = pins.pin();
+        CapturePins.Pin newer = pins.pin();
         pins.drop(madeIn, 100);
         newer.release();
         assertThat(pins.keptBytes()).isEqualTo(100);
@@ -21,9 +21,9 @@ class CapturePinsTest {
 
     @Test
     void anOlderCaptureDoesNotKeepArraysThatWereMadeAfterIt() {
-        pins.pin(false);
+        pins.pin();
         int madeIn = pins.generation();
-        CapturePins.Pin newer = pins.pin(false);
+        CapturePins.Pin newer = pins.pin();
         pins.drop(madeIn, 100);
         newer.release();
         assertThat(pins.keptBytes()).isZero();
@@ -32,16 +32,16 @@ class CapturePinsTest {
     @Test
     void aNewerCaptureDoesNotKeepArraysThatWereDroppedBeforeIt() {
         int madeIn = pins.generation();
-        CapturePins.Pin older = pins.pin(false);
+        CapturePins.Pin older = pins.pin();
         pins.drop(madeIn, 100);
-        pins.pin(false);
+        pins.pin();
         older.release();
         assertThat(pins.keptBytes()).isZero();
     }
 
     @Test
     void anArrayThatNoCaptureReadsDoesNotCount() {
-        pins.pin(false);
+        pins.pin();
         pins.drop(pins.generation(), 100);
         assertThat(pins.keptBytes()).isZero();
     }

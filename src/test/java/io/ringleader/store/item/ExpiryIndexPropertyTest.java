@@ -18,7 +18,7 @@ class ExpiryIndexPropertyTest {
     private static final Comparator<Item> ORDER =
             Comparator.comparingLong(Item::expiresAtMillis).thenComparing(Item::compareKeys);
 
-    private final ItemPages pages = new ItemPages(new CapturePins(), new CapturePins());
+    private final ItemPages pages = new ItemPages(new PagePins());
 
     private Item item(int key, long expiresAtMillis) {
         byte[] bytes = ("key" + key).getBytes(ISO_8859_1);

@@ -92,7 +92,7 @@ class ItemPagesPropertyTest {
         Random random = new Random(seed);
         int keys = 1 + random.nextInt(1000);
         Map<Integer, byte[]> model = new HashMap<>();
-        List<CapturePins.Pin> pins = new ArrayList<>();
+        List<UnreadPages> pins = new ArrayList<>();
         for (int step = 0; step < 4000; step++) {
             int key = random.nextInt(keys);
             byte[] old = model.get(key);
@@ -113,7 +113,7 @@ class ItemPagesPropertyTest {
                 model.remove(key);
             }
             if (random.nextInt(300) == 0) {
-                pins.add(items.pin(false));
+                pins.add(items.pinPages(false));
             }
             if (random.nextInt(300) == 0 && !pins.isEmpty()) {
                 pins.remove(random.nextInt(pins.size())).release();
@@ -164,7 +164,7 @@ class ItemPagesPropertyTest {
         Item before = items.visible(keyOf(1), 0, 1);
         put(1, new byte[99], Item.NEVER);
         assertThat(items.visible(keyOf(1), 0, 1).address()).isEqualTo(before.address());
-        CapturePins.Pin pin = items.pin(false);
+        UnreadPages pin = items.pinPages(false);
         put(1, new byte[100], Item.NEVER);
         assertThat(before.valueLength()).isEqualTo(99);
         Item after = items.visible(keyOf(1), 0, 1);

@@ -29,7 +29,7 @@ class ItemTablePropertyTest {
     }
 
     private final CapturePins pins = new CapturePins();
-    private final ItemPages pages = new ItemPages(pins, new CapturePins());
+    private final ItemPages pages = new ItemPages(new PagePins());
 
     /** Stores the item in the pages, but in no table. */
     static Item store(ItemPages pages, ItemDraft draft) {
@@ -85,7 +85,7 @@ class ItemTablePropertyTest {
             if (random.nextInt(50) == 0) {
                 shared.add(table.share());
                 sharedModels.add(new HashSet<>(model.values()));
-                taken.add(pins.pin(false));
+                taken.add(pins.pin());
             }
             if (random.nextInt(100) == 0 && !taken.isEmpty()) {
                 int given = random.nextInt(taken.size());
@@ -117,11 +117,11 @@ class ItemTablePropertyTest {
         ItemTable table = new ItemTable(pages, pins, ItemTable.SHARDS);
         table.add(99, store(1));
         long[][] shared = table.share();
-        CapturePins.Pin pin = pins.pin(false);
+        CapturePins.Pin pin = pins.pin();
         table.add(98, store(2));
         long[][] copied = table.share();
         assertThat(copied[0]).isNotSameAs(shared[0]);
-        pins.pin(false).release();
+        pins.pin().release();
         pin.release();
         table.add(97, store(3));
         assertThat(table.share()[0]).isSameAs(copied[0]);

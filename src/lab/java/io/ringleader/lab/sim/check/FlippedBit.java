@@ -42,7 +42,7 @@ public final class FlippedBit {
         }
         cluster.note("a bit of " + key + " flips at node " + node);
         long server = cluster.rafts(node).get(partition).id();
-        cluster.probe(node).store().captureAfter(partition - 1, flip(key), () -> {});
+        cluster.probe(node).store().captureAfter(partition - 1, true, flip(key), () -> {});
         long endMillis = cluster.nowMillis() + BOUND_MILLIS + cluster.options().slowWorkMillis();
         while (cluster.rafts(node).get(partition) == null
                 || cluster.rafts(node).get(partition).id() == server) {

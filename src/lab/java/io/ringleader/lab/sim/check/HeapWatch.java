@@ -47,8 +47,9 @@ public final class HeapWatch {
     /** These fields keep the requests that a relay remembers. Together, they may grow to {@link Relay#memoryMaxBytes}. */
     private static final Set<String> OF_RELAY = Set.of("Relay.passed", "Relay.attempts", "Passed.source");
 
-    /** A snapshot shares the pages of the items, and the input of simulated connections has no limit. */
-    private static final Set<String> MAY_BE_LARGE = Set.of("SnapshotCapture.pages", "VirtualConnection");
+    /** A capture shares the pages of the items, and the input of simulated connections has no limit. */
+    private static final Set<String> MAY_BE_LARGE =
+            Set.of("UnreadPages.pages", "ItemsInOrder.pages", "VirtualConnection");
     /** Any other field may take 1 / UNCOUNTED_SHARE of the heap, in addition to what the budgets count. */
     private static final int UNCOUNTED_SHARE = 12;
 

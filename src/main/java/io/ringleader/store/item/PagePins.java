@@ -1,0 +1,89 @@
+package io.ringleader.store.item;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Knows the {@link UnreadPages} of all captures of one partition. A page is <em>pinned</em> until each capture that has it
+ * has let go of it. The store does not overwrite or recycle a pinned page.
+ *
+ * <p>The store thread and the readers of captures share this object. Its monitor also guards all its {@link UnreadPages}.
+ * Nobody reads items or does I/O inside the monitor, and without a capture, the store does not enter it.
+ */
+final class PagePins {
+    private final List<UnreadPages> captures = new ArrayList<>();
+    private volatile boolean isEmpty = true;
+    /** The heap of the pinned pages that the store has dropped. */
+    private volatile long keptBytes;
+
+    synchronized void add(UnreadPages capture) {
+        captures.add(capture);
+        isEmpty = false;
+    }
+
+    synchronized void remove(UnreadPages capture) {
+        captures.remove(capture);
+        isEmpty = captures.isEmpty();
+    }
+
+    boolean isEmpty() {
+        return isEmpty;
+    }
+
+    long keptBytes() {
+        return keptBytes;
+    }
+
+    boolean isPinned(int number, byte[] page) {
+        return !isEmpty && find(number, page, false);
+    }
+
+    /** Returns whether compaction must spare the page, because the node would keep both the page and the moved items. */
+    boolean isSpared(int number, byte[] page) {
+        return !isEmpty && find(number, page, true);
+    }
+
+    synchronized boolean sparesAny() {
+        return captures.stream().anyMatch(capture -> capture.isByPage);
+    }
+
+    private synchronized boolean find(int number, byte[] page, boolean onlyByPage) {
+        for (int i = 0; i < captures.size(); i++) {
+            if (captures.get(i).has(number, page) && (captures.get(i).isByPage || !onlyByPage)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Called before a cell is marked as dead, see {@link UnreadPages#onFreed}. */
+    synchronized void onFreed(int number, byte[] page, int at, int costBytes) {
+        for (int i = 0; i < captures.size(); i++) {
+            captures.get(i).onFreed(number, page, at, costBytes);
+        }
+    }
+
+    /** Called when the store drops a page. Returns whether the page is pinned. */
+    synchronized boolean onDropped(int number, byte[] page, long heapBytes) {
+        boolean isKept = false;
+        for (int i = 0; i < captures.size(); i++) {
+            isKept |= captures.get(i).onDropped(number, page, heapBytes);
+        }
+        keptBytes = keptBytes + (isKept ? heapBytes : 0);
+        return isKept;
+    }
+
+    /** Called when a capture has let go of a dropped page. */
+    synchronized void onLetGo(int number, byte[] page, long heapBytes) {
+        keptBytes = keptBytes - (isPinned(number, page) ? 0 : heapBytes);
+    }
+
+    /** Revokes or forgets all captures. The store must write no item from now on. */
+    synchronized void clear() {
+        for (UnreadPages capture : List.copyOf(captures)) {
+            if (!capture.revoke()) {
+                capture.letGoOfAll(); // a capture in order has its own references to the pages
+            }
+        }
+    }
+}
