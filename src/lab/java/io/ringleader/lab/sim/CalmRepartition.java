@@ -81,7 +81,7 @@ final class CalmRepartition {
                 members, file.peerSecret(), target, Set.of(), line -> cluster.note("repartition: " + line));
         try {
             command.plan();
-            command.finish(command.carryOut());
+            command.finish(command.carryOut(), () -> {});
         } catch (CommandFailedException | InterruptedException e) {
             throw cluster.failure(FailureKind.LIVENESS, "A repartition of a healthy cluster fails: " + e.getMessage());
         }

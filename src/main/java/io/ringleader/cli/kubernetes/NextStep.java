@@ -214,7 +214,14 @@ record NextStep(Wanted wanted, Observed seen) {
                 .or(() -> wanted.otherPartitionsThan(ring).map(Action.RaisePartitions::new))
                 .orElseGet(() -> zones.get().isSafer(next, ring)
                         ? apply(ring, next)
-                        : new Action.Done(ring, zones.get().warning(ring, seen.hasOtherZones())));
+                        : new Action.Done(ring, warning(ring, zones.get())));
+    }
+
+    private Optional<String> warning(RingRecord ring, ZoneChoice zones) {
+        return zones.warning(ring, seen.hasOtherZones())
+                .or(() -> PlacementRepair.of(ring)
+                        .filter(repair -> repair.moves() > 0)
+                        .map(PlacementRepair::advice));
     }
 
     private boolean haveAllSnapshots() {

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -127,17 +128,13 @@ final class LocalCluster {
                 .flatMap(node -> NextCluster.ringAtStart(new FileDisk(node.data())).stream())
                 .toList();
         // A node that has not switched yet would refuse the new file.
-        if (stored.isEmpty()
-                || stored.stream()
-                        .anyMatch(
-                                ring -> ring.partitioningMistake(stored.get(0)).isPresent())) {
+        if (stored.stream().map(RingRecord::partitioning).distinct().count() != 1) {
             return config;
         }
-        RingRecord followed = config.following(stored.get(0)).ringRecord();
+        RingRecord newest = Collections.max(stored, Comparator.comparingLong(RingRecord::version));
+        RingRecord followed = config.following(newest).ringRecord();
         if (!followed.equals(written)) {
-            write(
-                    file,
-                    withRing(file, config, followed.withVersion(stored.get(0).version())));
+            write(file, withRing(file, config, followed.withVersion(newest.version())));
         }
         return load(file);
     }

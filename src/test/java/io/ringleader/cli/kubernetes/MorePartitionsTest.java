@@ -69,7 +69,10 @@ class MorePartitionsTest {
     @Test
     void aRepairOfThePlacementThatMovesReplicasIsLeftToTheOperator() {
         want(5, 16, false);
-        assertThat(world.settle()).isInstanceOf(Action.Done.class);
+        assertThat(world.settle())
+                .isInstanceOf(Action.Done.class)
+                .asString()
+                .contains("raise ring.first_partitions to 16");
         assertThat(PlacementRepair.of(world.ring).orElseThrow().moves()).isPositive();
     }
 

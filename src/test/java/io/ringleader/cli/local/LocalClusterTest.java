@@ -8,7 +8,9 @@ import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.local.LocalCluster.Flags;
 import io.ringleader.config.ClusterConfig;
 import io.ringleader.config.NodeConfig;
+import io.ringleader.config.RingRecord;
 import io.ringleader.it.Ports;
+import io.ringleader.node.cluster.Cluster;
 import io.ringleader.storage.ClusterFile;
 import io.ringleader.storage.disk.FileDisk;
 import java.io.IOException;
@@ -17,13 +19,18 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LocalClusterTest {
     private static final Flags NO_FLAGS = new Flags(null, null, null, null, null, false);
+    private static final Flags ONE_PARTITION = new Flags(null, null, 1, null, null, false);
 
     @TempDir
     Path directory;
@@ -42,6 +49,31 @@ class LocalClusterTest {
     private void found() throws IOException {
         Path node = Files.createDirectories(directory.resolve("node1"));
         new ClusterFile(7, 16, 1, true, new byte[0]).write(new FileDisk(node));
+    }
+
+    private void store(int node, RingRecord ring) throws IOException {
+        byte[] cluster = new Cluster(7, new TreeMap<>(Map.of(1, 1L)), ring).encode();
+        new ClusterFile(7, ring.partitions(), 1, true, cluster)
+                .write(new FileDisk(Files.createDirectories(directory.resolve("node" + node))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theFileFollowsARepairOfThePlacementThatANodeHasMissed(int late) throws IOException {
+        RingRecord split = open(directory, ONE_PARTITION).ringRecord().repartitioned(16, false);
+        RingRecord repaired = split.withFirstPartitions(16).withVersion(3);
+        for (int node = 1; node <= 3; node++) {
+            store(node, node == late ? split : repaired);
+        }
+        assertThat(open(directory, NO_FLAGS).ringRecord()).isEqualTo(repaired);
+    }
+
+    @Test
+    void theFileKeepsItsPartitionsUntilAllNodesHaveSwitched() throws IOException {
+        RingRecord first = open(directory, ONE_PARTITION).ringRecord();
+        store(1, first.repartitioned(16, false));
+        store(2, first);
+        assertThat(open(directory, NO_FLAGS).ringRecord()).isEqualTo(first);
     }
 
     @Test

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringleader.cli.client.PlacementRepair;
 import io.ringleader.cli.common.CommandFailedException;
+import io.ringleader.cli.repartition.Repartition;
 import io.ringleader.config.RingRecord;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.storage.ClusterFile;
 import io.ringleader.store.command.Closure;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -117,22 +119,32 @@ class RepairedPlacementTest {
     }
 
     @Test
-    void aNodeThatHasMissedItsSwitchAndTheRepairJoinsWhenTheCommandIsRepeated() throws InterruptedException {
+    void theRepairWaitsForANodeThatTheCommandWentOnWithout() throws InterruptedException {
         start(3);
         cluster.before(StockedCluster.SWITCH, () -> {
             throw new Terminal.Killed();
         });
         assertThatThrownBy(() -> cluster.runToTheEnd(SIXTEEN)).isInstanceOf(Terminal.Killed.class);
         cluster.kill(3);
-        assertThat(cluster.runToTheEnd(SIXTEEN, 3).ring()).isEqualTo(repaired);
+        assertThat(cluster.runToTheEnd(SIXTEEN, 3).ring()).isEqualTo(split);
         cluster.start(3);
         assertThat(cluster.runToTheEnd(SIXTEEN).missed()).isEmpty();
         requireEverywhere(repaired);
     }
 
+    @Test
+    void theRepairWaitsForARunningNodeThatHasMissedTheRepartition() throws InterruptedException {
+        start(3);
+        cluster.kill(3);
+        cluster.runToTheEnd(SIXTEEN, 3);
+        cluster.start(3);
+        cluster.runMillis(5_000);
+        assertThat(cluster.runToTheEnd(SIXTEEN)).isEqualTo(new Repartition.Outcome(split, Set.of(3)));
+    }
+
     /** Node 3 is down, so the cluster keeps the version of the protocol that its files have. */
     @Test
-    void neitherTheCommandNorAnOrderRepairsThePlacementDuringAnUpgrade() throws InterruptedException, IOException {
+    void noOrderRepairsThePlacementDuringAnUpgrade() throws InterruptedException, IOException {
         start(3);
         cluster.repartition(SIXTEEN);
         for (int node : cluster.nodes()) {
@@ -141,7 +153,6 @@ class RepairedPlacementTest {
         }
         List.of(1, 2).forEach(cluster::start);
         cluster.awaitLeaders();
-        assertThat(cluster.runToTheEnd(SIXTEEN, 3).ring()).isEqualTo(split);
         assertThat(cluster.order(1, repaired)).contains("CLIENT_ERROR", "Finish the upgrade");
 
         cluster.start(3);

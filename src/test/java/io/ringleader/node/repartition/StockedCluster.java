@@ -99,7 +99,7 @@ public final class StockedCluster extends OneThreadCluster {
     Repartition.Outcome runToTheEnd(Closure target, Integer... without) throws InterruptedException {
         Repartition command = command(target, config().peerSecret(), without);
         command.plan();
-        return command.finish(command.carryOut());
+        return command.finish(command.carryOut(), () -> {});
     }
 
     /** Returns how many replicas of the node have only a stub. */
