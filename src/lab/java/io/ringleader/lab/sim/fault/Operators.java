@@ -208,6 +208,7 @@ public final class Operators {
         RingRecord file = cluster.configurationOf(node).ringRecord();
         NextCluster.ringAtStart(cluster.disk(node).copy(0))
                 .filter(stored -> file.descendsFrom(stored)
+                        && !stored.descendsFrom(file) // otherwise the file only lacks a repair of the placement
                         && stored.partitioningMistake(file).isPresent())
                 .ifPresent(stored -> {
                     cluster.requireRefusal(node);
