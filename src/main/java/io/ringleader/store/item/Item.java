@@ -11,7 +11,7 @@ import java.util.Arrays;
 /**
  * One stored item. This object has no copy of the item, but reads the item's cell in {@link ItemPages}. Any change in
  * the partition, even to another item, may move or overwrite this cell. So this object is valid only until the next
- * change. An item of a {@code SnapshotCapture} is valid until the capture lets go of its page. A cell contains, big-endian:
+ * change. An item of a {@code SnapshotCapture} is valid until the capture releases its page. A cell contains, big-endian:
  *
  * <pre>
  * u8  keyLength         u8 attributes    u8 access                          u8 state

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Knows the {@link UnreadPages} of all captures of one partition. A page is <em>pinned</em> until each capture that has it
- * has let go of it. The store does not overwrite or recycle a pinned page.
+ * has released it. The store does not overwrite or recycle a pinned page.
  *
  * <p>The store thread and the readers of captures share this object. Its monitor also guards all its {@link UnreadPages}.
  * Nobody reads items or does I/O inside the monitor, and without a capture, the store does not enter it.
@@ -73,7 +73,7 @@ final class PagePins {
         return isKept;
     }
 
-    /** Called when a capture has let go of a dropped page. */
+    /** Called when a capture has released a dropped page. */
     synchronized void onLetGo(int number, byte[] page, long heapBytes) {
         keptBytes = keptBytes - (isPinned(number, page) ? 0 : heapBytes);
     }

@@ -8,7 +8,7 @@ import java.util.BitSet;
 
 /**
  * The pages of one {@code SnapshotCapture} that its reader still needs. A capture <em>by page</em> passes its items once
- * ({@link #next}), and lets go of each page that it has passed. It needs no hash table, because it notes which cells have
+ * ({@link #next}), and releases each page that it has passed. It needs no hash table, because it notes which cells have
  * died since the capture. A capture <em>in order</em> only pins its pages here, until it is released.
  *
  * <p>The <em>cost</em> of a capture is the memory that old versions of items take in its unread pages. The reader gets the
@@ -30,7 +30,7 @@ public final class UnreadPages {
 
     final boolean isByPage;
     private final PagePins pins;
-    /** By number; null once this capture has let go of the page. */
+    /** By number; null once this capture has released the page. */
     private final byte[][] pages;
 
     private final LargeValue[] largeValues;
@@ -44,7 +44,7 @@ public final class UnreadPages {
     private final BitSet dropped = new BitSet();
     private final ArrayDeque<Integer> costly = new ArrayDeque<>();
     private int lastInTurn;
-    /** The page that the reader is in. Only {@link #next} and {@link #release} may let go of it. */
+    /** The page that the reader is in. Only {@link #next} and {@link #release} may release it. */
     private int reading = NONE;
     /** The offset of the reader's next cell. */
     private int at;
