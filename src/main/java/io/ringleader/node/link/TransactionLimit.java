@@ -158,8 +158,7 @@ final class TransactionLimit {
             if (!mayWait && !Collections.disjoint(unlocked, keys.changed())) {
                 return Verdict.CUT;
             }
-            TransactionId id = idOf(entry);
-            charge(partition, sum -> sum.addPrepared(partition, id, participants, keys));
+            chargePrepare(partition, idOf(entry), participants, keys);
             return Verdict.ADMIT;
         }
 
@@ -181,7 +180,7 @@ final class TransactionLimit {
             if (isOverfull() && tally.holds(partition) >= LEAST_HOLDS) {
                 return Verdict.CUT;
             }
-            charge(partition, sum -> sum.addHolds(partition, 1));
+            chargeHold(partition);
             return Verdict.ADMIT;
         }
     }
@@ -217,6 +216,15 @@ final class TransactionLimit {
         } else {
             TransactionCommands.forget(out, id, false); // no transaction has finished, so this FORGET finds no record
         }
+    }
+
+    /** A charge lasts until its entry is applied. A lambda of {@link Admission} would keep the sets of the whole batch that long. */
+    private void chargePrepare(int partition, TransactionId id, int[] participants, LockedKeys keys) {
+        charge(partition, sum -> sum.addPrepared(partition, id, participants, keys));
+    }
+
+    private void chargeHold(int partition) {
+        charge(partition, sum -> sum.addHolds(partition, 1));
     }
 
     private void charge(int partition, Consumer<TransactionTally> addTo) {

@@ -86,6 +86,24 @@ class TransactionLimitTest {
     }
 
     @Test
+    void anEntryThatWaitsToBeAppliedKeepsNoOtherIdsOfItsBatch() {
+        int leader = cluster.leaderOf(0);
+        List<Encodable> batch = new ArrayList<>();
+        for (int i = 0; i < 500; i++) {
+            TransactionId id = link.transaction(++lastNumber);
+            batch.add(out -> TransactionCommands.about(out, Op.ABORT, id));
+        }
+        batch.add(prepare(link.transaction(++lastNumber), 0, 1, 0, 1));
+        cluster.stallLoop(leader, "store", 1_000);
+        long indexBefore = cluster.raft(leader).lastIndex();
+
+        link.send(link.writes(0, 0, batch));
+        cluster.runUntil(() -> cluster.raft(leader).lastIndex() > indexBefore, 100, "the batch is in the log");
+
+        assertThat(cluster.heap(leader).byField()).doesNotContainKey("Admission.ended");
+    }
+
+    @Test
     void theRecordsAtOtherParticipantsCount() {
         assertThat(flood(link, 0, 100, 1, ALL)).as("of 2 KiB each").isBetween(110, 128);
     }
