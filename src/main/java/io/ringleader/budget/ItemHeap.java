@@ -52,6 +52,11 @@ public final class ItemHeap {
         check(heapBytes, heapBytes, itemBytes);
     }
 
+    /** Returns whether the items of a snapshot file fit beside the present items. Tiny items take three times their bytes. */
+    public boolean hasRoomFor(long fileBytes) {
+        return storedBytes + 3 * fileBytes <= maxBytes;
+    }
+
     /** Begins to count a snapshot that is being loaded. */
     public Loading beginToLoad() {
         return new Loading();

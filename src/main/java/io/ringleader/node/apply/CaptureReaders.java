@@ -66,6 +66,13 @@ final class CaptureReaders {
         }
     }
 
+    void endAll(int partition) {
+        readers.stream()
+                .filter(reader -> reader.capture.partition() == partition && reader.end != null)
+                .toList()
+                .forEach(this::end);
+    }
+
     private void end(Reader reader) {
         reader.capture.pages.revoke();
         reader.end.run();

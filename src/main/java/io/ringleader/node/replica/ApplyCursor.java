@@ -18,6 +18,9 @@ final class ApplyCursor {
     /** The last entry that the store has certainly applied. It is exact only while the store catches up. */
     private long applied;
 
+    /** 0 while the store has the state after {@link #passed}. Otherwise see {@link #detach}. */
+    private long resumesAt;
+
     /** Rises when a snapshot replaces the entries, so that a read of the former entries is ignored. */
     private int restarts;
     /** The last time stamp that the log has got, see {@link PartitionTimes#applied}. */
@@ -29,7 +32,21 @@ final class ApplyCursor {
 
     /** Returns whether the store finds the entry applied when it begins the next task that is passed to it. */
     boolean has(long index) {
-        return passed >= index;
+        return passed >= index && !isDetached();
+    }
+
+    /** Returns whether the store must get no entries, reads or captures, see {@link SnapshotLoads}. */
+    boolean isDetached() {
+        return resumesAt > 0;
+    }
+
+    /** @param index the last entry of the snapshot that the store has loaded; the highest number while it has no state */
+    void detach(long index) {
+        resumesAt = index;
+    }
+
+    long resumesAt() {
+        return resumesAt;
     }
 
     long passed() {
@@ -96,6 +113,7 @@ final class ApplyCursor {
         passed = index;
         read = 0;
         applied = 0;
+        resumesAt = 0;
         restarts++;
     }
 }

@@ -236,6 +236,12 @@ public class SnapshotFiles {
         }
     }
 
+    /** Deletes a received snapshot of which the log knows nothing, so that the node starts from the previous snapshot. */
+    public void reject(SnapshotId id) throws IOException {
+        disk.delete(pathOf(id));
+        syncIfPresent(directoryOf(id.group()));
+    }
+
     /**
      * Deletes all files of a group. The deletion is durable when this returns, so a power loss does not bring a file
      * back. No snapshot of the group may be written or received at the same time.

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.config.Leases;
 import io.ringleader.gateway.BatchRequest;
+import io.ringleader.gateway.BatchResult;
 import io.ringleader.node.persist.SnapshotKeeper;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.Message;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.disk.DiskWork;
 import io.ringleader.store.Command;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.command.ByteWriter;
@@ -70,5 +72,38 @@ class ReplicaReadsTest extends RaftHostHarness {
                 .singleElement()
                 .satisfies(response ->
                         assertThat(new String(response.results(), ISO_8859_1)).contains("new"));
+    }
+
+    /** The replica has applied entry 1, and drops its items for the snapshot at 2. The file cannot be opened yet. */
+    private void dropItems() {
+        append(1, set(1, "old"), 1);
+        acquireLease();
+        chunkResult = Optional.of(SnapshotKeeper.Received.NEEDS_ROOM);
+        deliver(new Message.InstallSnapshot(2, 1, 5, new SnapshotPoint(2, 5), 0, new byte[100], true));
+        world.runMillis(5);
+        assertThat(store.shows(PARTITION)).isFalse();
+    }
+
+    @Test
+    void aReplicaThatHasDroppedItsItemsAnswersNoRead() {
+        dropItems();
+        onLoop(() -> host.onRequest(read()));
+        deliver(new Message.ReadIndexReply(
+                2, 1, 5, sent(Message.ReadIndex.class).get(0).ask(), 1));
+        assertThat(responses).extracting(BatchResult::status).containsExactly(BatchResult.Status.NOT_LEADER);
+    }
+
+    @Test
+    void aReplicaThatGetsTheEntriesWhileItLoadsContinuesAfterTheSnapshot() {
+        dropItems();
+        append(2, set(2, "new"), 2);
+        append(3, set(3, "newest"), 3);
+        PartitionStore loaded = new PartitionStore(PARTITION);
+        loaded.apply(1, set(1, "old"), new ByteWriter());
+        loaded.apply(2, set(2, "new"), new ByteWriter());
+        loadResult = Optional.of(
+                new SnapshotKeeper.Received(0, Optional.of(new SnapshotKeeper.Loaded(100, VOTERS, loaded))));
+        world.runMillis(2 * DiskWork.AGAIN_NANOS / MILLI);
+        assertThat(store.appliedIndex(PARTITION)).isEqualTo(3);
     }
 }
