@@ -80,8 +80,8 @@ class MainTest extends CommandHarness {
                    4  127.0.0.4:11214  127.0.0.4:12214           4      2
                    5  127.0.0.5:11215  127.0.0.5:12215           3      2
 
-                With equal nodes, this ring can use 73 %% of their memory for items. The fullest node sets the limit, and keeps room to copy a partition.
-                With load_factor = 1.0 under [ring], the ring could use 85 %%. Later changes of the nodes then move more data.
+                With equal nodes, this ring can use 80 %% of their memory for items. The fullest node sets the limit.
+                With load_factor = 1.0 under [ring], the ring could use 96 %%. Later changes of the nodes then move more data.
 
                 The fullest node holds 1.25 times the mean of partitions; no node may hold more than 6.
                 The busiest node leads 1.25 times the mean of partitions; no node is preferred for more than 3.

@@ -24,7 +24,7 @@ final class UsableMemory {
         long percent = percent(ring);
         List<String> lines = new ArrayList<>();
         lines.add("With equal nodes, this ring can use " + percent + " % of their memory for items."
-                + (percent < 100 ? " The fullest node sets the limit, and keeps room to copy a partition." : ""));
+                + (percent < 100 ? " The fullest node sets the limit." : ""));
         if (record.hasPartitionKeys()) {
             lines.add("This share assumes equal partitions. A partition key with much data lowers it.");
         }
@@ -48,8 +48,7 @@ final class UsableMemory {
 
     /** Returns the share that is in use when the fullest node is full. */
     static long percent(Ring ring) {
-        double ofFullestNode = new NodeLoad(mostReplicas(ring), 1).fillableShare();
-        return Math.round(100 * ofFullestNode / ring.replicaImbalance());
+        return Math.round(100 / ring.replicaImbalance());
     }
 
     private static int mostReplicas(Ring ring) {

@@ -16,6 +16,9 @@ final class PagePins {
     /** The heap of the pinned pages that the store has dropped. */
     private volatile long keptBytes;
 
+    /** See {@link Items#beforeNewPage}. Only the store thread uses this field. */
+    Runnable beforeNewPage = () -> {};
+
     synchronized void add(UnreadPages capture) {
         captures.add(capture);
         isEmpty = false;
@@ -80,6 +83,7 @@ final class PagePins {
 
     /** Revokes or forgets all captures. The store must write no item from now on. */
     synchronized void clear() {
+        beforeNewPage = () -> {};
         for (UnreadPages capture : List.copyOf(captures)) {
             if (!capture.revoke()) {
                 capture.letGoOfAll(); // a capture in order has its own references to the pages

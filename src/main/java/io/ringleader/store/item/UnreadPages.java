@@ -28,7 +28,7 @@ public final class UnreadPages {
         }
     }
 
-    final boolean isByPage;
+    public final boolean isByPage;
     private final PagePins pins;
     /** By number; null once this capture has released the page. */
     private final byte[][] pages;
@@ -50,6 +50,7 @@ public final class UnreadPages {
     private int at;
 
     private volatile long costBytes;
+    private volatile long allowedBytes = Long.MAX_VALUE;
     private volatile boolean omitsCached;
     private volatile boolean isRevoked;
     private volatile boolean isReleased;
@@ -127,6 +128,21 @@ public final class UnreadPages {
     /** Returns the memory that this capture would free if it were the only capture and ended now. */
     public long costBytes() {
         return costBytes;
+    }
+
+    /** Sets the cost above which the writes must wait for the reader. Only a snapshot has such a limit. */
+    public void allow(long bytes) {
+        allowedBytes = bytes;
+    }
+
+    /** Returns whether the reader must go on without pauses. */
+    public boolean isHurried() {
+        return isRevoked || costBytes > allowedBytes / 2;
+    }
+
+    /** Returns whether the store must get no more entries until the reader has let go of some pages. */
+    public boolean isCrowded() {
+        return !isRevoked && costBytes > allowedBytes;
     }
 
     /** Lets go of the pages that have only cached items. */

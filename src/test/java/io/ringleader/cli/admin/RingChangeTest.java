@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.config.RingRecord;
+import io.ringleader.net.peer.ClusterVersion;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -19,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RingChangeTest {
     private static final long GIB = 1L << 30;
     private static final RingRecord BEFORE = ring(1, 4, 3);
+
+    private int clusterVersion = ClusterVersion.NEWEST;
 
     private static RingRecord ring(int version, int partitions, int nodes) {
         List<RingRecord.Member> members = ClusterReportTest.members(IntStream.rangeClosed(1, nodes));
@@ -61,7 +64,7 @@ class RingChangeTest {
                 RingChange.of(BEFORE, ring(2, 4, 4), ReportDraft.parseAll(node(1, 8 * GIB), node(4, 8 * GIB)));
         StringWriter text = new StringWriter();
         change.print(new PrintWriter(text));
-        assertThat(text.toString()).contains("can use 64 %", "without them: [4].", "load_factor = 1.0");
+        assertThat(text.toString()).contains("can use 75 %", "without them: [4].", "load_factor = 1.0");
         assertThat(change.problems()).isEmpty();
     }
 
@@ -217,12 +220,12 @@ class RingChangeTest {
     }
 
     /** Node 4 replaces node 3. The nodes hold 8 GiB, of which one partition has 5. */
-    private static List<String> problemsOfReplacement(
-            RingRecord ring, long oldHeapGiB, long newHeapGiB, long newLimitGiB) {
+    private List<String> problemsOfReplacement(RingRecord ring, long oldHeapGiB, long newHeapGiB, long newLimitGiB) {
         ReportDraft[] nodes = new ReportDraft[4];
         for (int id = 1; id <= 4; id++) {
             nodes[id - 1] = node(id, (id < 4 ? oldHeapGiB : newLimitGiB) * GIB);
             nodes[id - 1].settings().put("item_heap_bytes", Long.toString((id < 4 ? oldHeapGiB : newHeapGiB) * GIB));
+            nodes[id - 1].settings().put("cluster_version", Integer.toString(clusterVersion));
         }
         nodes[0].raft().put("2:bytes", Long.toString(5 * GIB));
         return RingChange.of(
@@ -233,7 +236,14 @@ class RingChangeTest {
     }
 
     @Test
-    void aNodeNeedsRoomForACopyOfItsLargestPartition() {
+    void aNodeNeedsNoRoomForACopy() {
+        assertThat(problemsOfReplacement(BEFORE.withPartitionKeys(), 20, 12, 12))
+                .isEmpty();
+    }
+
+    @Test
+    void duringAnUpgradeANodeNeedsRoomForACopyOfItsLargestPartition() {
+        clusterVersion = ClusterVersion.OLDEST;
         assertThat(problemsOfReplacement(BEFORE.withPartitionKeys(), 20, 12, 12))
                 .singleElement()
                 .asString()
@@ -244,6 +254,7 @@ class RingChangeTest {
 
     @Test
     void theCopyDoesNotCountAgainstALimitBelowTheHeap() {
+        clusterVersion = ClusterVersion.OLDEST;
         assertThat(problemsOfReplacement(BEFORE.withPartitionKeys(), 20, 20, 8)).isEmpty();
     }
 

@@ -38,8 +38,8 @@ class UsableMemoryTest {
     }
 
     @Test
-    void theRoomForACopyTakesAboutHalfOfANodeWithOnePartition() {
-        assertThat(UsableMemory.percent(ring(3, 1, 1).ring())).isEqualTo(53);
+    void onePartitionCanFillItsNodes() {
+        assertThat(UsableMemory.percent(ring(3, 1, 1).ring())).isEqualTo(100);
     }
 
     @Test
@@ -47,7 +47,7 @@ class UsableMemoryTest {
         assertThat(UsableMemory.describe(ring(12, 16, 1.1)))
                 .last()
                 .asString()
-                .contains("load_factor = 1.0", "85 %", "move more data");
+                .contains("load_factor = 1.0", "100 %", "move more data");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.ReportDraft;
 import io.ringleader.config.HostPort;
 import io.ringleader.config.RingRecord;
+import io.ringleader.net.peer.ClusterVersion;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
@@ -24,14 +25,15 @@ class FootprintTest {
             1,
             1,
             List.of(new RingRecord.Member(1, new HostPort("a", 1), new HostPort("a", 2), Optional.empty())));
-    private static final List<NodeReport> WITHOUT_KEYS = node(PLAIN);
-    private static final List<NodeReport> WITH_KEYS = node(PLAIN.withPartitionKeys());
+    private static final List<NodeReport> WITHOUT_KEYS = node(PLAIN, ClusterVersion.OLDEST);
+    private static final List<NodeReport> WITH_KEYS = node(PLAIN.withPartitionKeys(), ClusterVersion.OLDEST);
 
-    private static List<NodeReport> node(RingRecord ring) {
+    private static List<NodeReport> node(RingRecord ring, int clusterVersion) {
         Map<String, String> settings = Map.of(
                 "item_heap_bytes", "2000000", "memory_bytes", "2000000", "item_size_max", "1024", "maxconns", "10");
         return List.of(new ReportDraft(1, "a")
                 .with("stats settings", settings)
+                .with("stats settings", Map.of("cluster_version", "" + clusterVersion))
                 .with(ring)
                 .parse());
     }
@@ -43,7 +45,13 @@ class FootprintTest {
     }
 
     @Test
-    void oneLargePartitionKeyNeedsRoomForItsCopy() {
+    void oneLargePartitionKeyNeedsNoRoomForACopy() {
+        List<NodeReport> upgraded = node(PLAIN.withPartitionKeys(), ClusterVersion.NEWEST);
+        assertThatCode(() -> check("{big}", upgraded, upgraded)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void duringAnUpgradeOneLargePartitionKeyNeedsRoomForItsCopy() {
         assertThatThrownBy(() -> check("{big}", WITH_KEYS, WITH_KEYS))
                 .hasMessageContainingAll("nothing was restored", "largest partition would have 100 %");
     }
