@@ -28,6 +28,8 @@ public final class ItemHeap {
     private final LongSupplier dataBytes;
     private final AtomicLong loadingBytes = new AtomicLong();
     private volatile long storedBytes;
+    private volatile long keptBytes;
+    private volatile Runnable whenLoading = () -> {};
 
     /**
      * @param maxBytes the most heap that the items can have without endangering the node
@@ -43,18 +45,29 @@ public final class ItemHeap {
     }
 
     /**
-     * Called with the heap that the stores of all partitions take, and the size of their items.
+     * Called with the heap that the stores of all partitions take, the size of their items, and the heap of old versions.
      *
      * @throws TooSmall if they take too much
      */
-    public void onStored(long heapBytes, long itemBytes) {
+    public void onStored(long heapBytes, long itemBytes, long oldBytes) {
         storedBytes = heapBytes;
+        keptBytes = oldBytes;
         check(heapBytes, heapBytes, itemBytes);
     }
 
     /** Returns whether the items of a snapshot file fit beside the present items. Tiny items take three times their bytes. */
     public boolean hasRoomFor(long fileBytes) {
-        return storedBytes + 3 * fileBytes <= maxBytes;
+        return storedBytes + keptBytes + 3 * fileBytes <= maxBytes;
+    }
+
+    /** Returns the heap of the snapshots that are being loaded. */
+    public long loadingBytes() {
+        return loadingBytes.get();
+    }
+
+    /** Sets a task that runs on the loading thread whenever {@link #loadingBytes} has grown. */
+    public void whenLoading(Runnable task) {
+        whenLoading = task;
     }
 
     /** Begins to count a snapshot that is being loaded. */
@@ -66,7 +79,7 @@ public final class ItemHeap {
         if (totalBytes > maxBytes) {
             double heapPerByte = Math.max(1, Math.min(2, (double) sampleHeapBytes / Math.max(1, sampleItemBytes)));
             long bytes = Math.max(totalBytes, (long) (heapPerByte * dataBytes.getAsLong()));
-            throw new TooSmall(bytes + bytes / 3, maxBytes); // with room for a copy of a partition, and for growth
+            throw new TooSmall(bytes + bytes / 3, maxBytes); // with room for old versions, and for growth
         }
     }
 
@@ -78,6 +91,7 @@ public final class ItemHeap {
         public void onLoaded(long heapBytes, long itemBytes) {
             long totalBytes = storedBytes + loadingBytes.addAndGet(heapBytes - countedBytes);
             countedBytes = heapBytes;
+            whenLoading.run();
             check(totalBytes, heapBytes, itemBytes);
         }
 

@@ -4,6 +4,7 @@ import static io.ringleader.store.Command.set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.lab.sim.RetainedHeap;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.command.MalformedBytesException;
 import io.ringleader.store.item.Item;
@@ -26,7 +27,7 @@ class CaptureByPageTest {
     /** A snapshot that is being written, and the snapshot in order of the same moment. */
     private final class Writing {
         final byte[] expected = Results.snapshot(driver.store);
-        final SnapshotCapture capture = driver.store.beginCaptureByPage();
+        final SnapshotCapture capture = driver.store.beginCapture(true);
         final SnapshotEncoder encoder = capture.encoder();
         final ByteArrayOutputStream file = new ByteArrayOutputStream();
 
@@ -123,7 +124,7 @@ class CaptureByPageTest {
     @Test
     void aPageThatWasReadIsOverwrittenInPlace() {
         fill(1_000, "a");
-        CaptureItems items = new CaptureItems(driver.store.beginCaptureByPage(), 0);
+        CaptureItems items = new CaptureItems(driver.store.beginCapture(true), 0);
         Item first = items.next();
         for (int i = 0; i < KEYS / 2; i++) {
             items.next();
@@ -135,7 +136,7 @@ class CaptureByPageTest {
     @Test
     void compactionSparesUnreadPages() {
         fill(1_000, "a");
-        driver.store.beginCaptureByPage();
+        driver.store.beginCapture(true);
         for (int key = 0; key < KEYS; key += 2) {
             driver.run(Command.delete("key" + key));
         }
@@ -143,9 +144,40 @@ class CaptureByPageTest {
     }
 
     @Test
+    void compactionSparesThePagesOfASlowReaderInOrder() {
+        fill(1_000, "a");
+        driver.store.beginCapture().pages.spare();
+        for (int key = 0; key < KEYS; key += 2) {
+            driver.run(Command.delete("key" + key));
+        }
+        assertThat(driver.store.memory().surplusBytes()).isGreaterThan(70_000);
+    }
+
+    @Test
+    void aReleasedCaptureInOrderRefersToNoItems() {
+        fill(40_000, "a");
+        SnapshotCapture capture = driver.store.beginCapture();
+        capture.release();
+        assertThat(RetainedHeap.of(List.of(capture)).bytes()).isLessThan(40_000);
+    }
+
+    @Test
+    void aTouchSharesItsLargeValueWithTheCaptureUntilTheValueChanges() {
+        fill(40_000, "a");
+        Writing writing = new Writing();
+        driver.run(Command.touch("key0", 1_000));
+        assertThat(keptBytes()).isZero();
+        driver.given(set("key0", "b".repeat(40_000)));
+        assertThat(keptBytes()).isBetween(40_000L, 42_000L);
+        writing.write(Long.MAX_VALUE);
+        writing.requireItsMoment();
+        assertThat(keptBytes()).isZero();
+    }
+
+    @Test
     void aDroppedPageCountsOnceAndUntilItsLastReaderHasLetGo() {
         fill(40_000, "a");
-        SnapshotCapture first = driver.store.beginCaptureByPage();
+        SnapshotCapture first = driver.store.beginCapture(true);
         SnapshotCapture second = driver.store.beginCapture();
         driver.run(Command.delete("key0"));
         assertThat(keptBytes()).isBetween(40_000L, 42_000L);
@@ -158,7 +190,7 @@ class CaptureByPageTest {
     @Test
     void aRevokedCaptureFreesItsMemoryAtOnceAndNeverSeemsComplete() {
         fill(40_000, "a");
-        SnapshotCapture capture = driver.store.beginCaptureByPage();
+        SnapshotCapture capture = driver.store.beginCapture(true);
         CaptureItems items = new CaptureItems(capture, 0);
         Item present = items.next();
         capture.pages.revoke();
@@ -175,14 +207,14 @@ class CaptureByPageTest {
         fill(100, "a");
         driver.given(set("large", "a".repeat(100_000)));
         PartitionStore copy = Results.restore(7, Results.snapshot(driver.store));
-        long digest = driver.store.beginCaptureByPage().digest();
-        assertThat(copy.beginCaptureByPage().digest()).isEqualTo(digest);
+        long digest = driver.store.beginCapture(true).digest();
+        assertThat(copy.beginCapture(true).digest()).isEqualTo(digest);
         CaptureItems items = new CaptureItems(copy.beginCapture(), 0);
         for (Item item = items.next(); item != null; item = items.next()) {
             byte[] value = item.large() == null ? item.data() : item.large().firstPiece();
             int at = item.large() == null ? item.valueOffset() : 0;
             value[at] ^= 1;
-            assertThat(copy.beginCaptureByPage().digest()).isNotEqualTo(digest);
+            assertThat(copy.beginCapture(true).digest()).isNotEqualTo(digest);
             value[at] ^= 1;
         }
     }
@@ -190,7 +222,7 @@ class CaptureByPageTest {
     @Test
     void aSnapshotWithoutOrderMustNotHaveAKeyTwice() {
         driver.given(set("key1", "v")).given(set("key2", "v"));
-        byte[] twice = new String(Results.snapshot(driver.store.beginCaptureByPage()), StandardCharsets.ISO_8859_1)
+        byte[] twice = new String(Results.snapshot(driver.store.beginCapture(true)), StandardCharsets.ISO_8859_1)
                 .replace("key2", "key1")
                 .getBytes(StandardCharsets.ISO_8859_1);
         assertThatThrownBy(() -> Results.restore(7, twice))

@@ -279,11 +279,11 @@ class KeptEntriesTest {
     @Test
     void aSnapshotWithoutOrderAndItsDigestNeverChange() {
         PartitionStore store = applied(OF_27D0EF0, new ByteWriter());
-        KeptBytes.assertKept("store snapshot without order", Results.snapshot(store.beginCaptureByPage()));
+        KeptBytes.assertKept("store snapshot without order", Results.snapshot(store.beginCapture(true)));
         PartitionStore restored = Results.restore(PARTITION, KeptBytes.of("store snapshot without order"));
         assertThat(Results.snapshot(restored)).isEqualTo(KeptBytes.of("store snapshot"));
         ByteWriter digest = new ByteWriter();
-        digest.putLong(restored.beginCaptureByPage().digest());
+        digest.putLong(restored.beginCapture(true).digest());
         KeptBytes.assertKept("digest 261", digest.toByteArray());
     }
 

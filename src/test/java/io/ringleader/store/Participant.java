@@ -1,6 +1,7 @@
 package io.ringleader.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.store.command.BatchRules;
 import io.ringleader.store.command.ByteWriter;
@@ -281,17 +282,28 @@ public final class Participant {
         return readOne(look.toByteArray());
     }
 
-    /** Lists all items as {@code key=value}, as a list of keys or a backup would. */
+    /** Lists all items as {@code key=value}, as a backup would. A list of keys must have the same items. */
     List<String> listed() {
         SnapshotCapture capture = store.beginCapture();
         CaptureItems items = new CaptureItems(capture, 0);
         List<String> found = new ArrayList<>();
         for (Item item = items.next(); item != null; item = items.next()) {
-            String key = new String(item.data(), item.keyOffset(), item.keyLength(), ISO_8859_1);
-            found.add(key + "=" + new String(item.data(), item.valueOffset(), item.valueLength(), ISO_8859_1));
+            found.add(text(item));
         }
         capture.release();
+        List<String> scanned = new ArrayList<>();
+        VisibleItems visible = store.visibleItems(0);
+        for (int shard = 0; shard < VisibleItems.SHARDS; shard++) {
+            visible.read(shard, item -> scanned.add(text(item)));
+        }
+        assertThat(scanned.stream().sorted().toList())
+                .isEqualTo(found.stream().sorted().toList());
         return found;
+    }
+
+    private static String text(Item item) {
+        return new String(item.data(), item.keyOffset(), item.keyLength(), ISO_8859_1) + "="
+                + new String(item.data(), item.valueOffset(), item.valueLength(), ISO_8859_1);
     }
 
     /** Returns another replica, which has loaded a snapshot of this replica. */

@@ -9,15 +9,23 @@ import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.loop.Reason;
 import io.ringleader.store.LastVotes;
 import io.ringleader.store.PartitionStore;
-import io.ringleader.store.StoreSnapshot;
+import io.ringleader.store.SnapshotDecoder;
+import io.ringleader.store.command.ByteWriter;
+import io.ringleader.store.item.ItemRecord;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
-import java.util.ArrayList;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Makes a backup from the memory of running nodes whose files are gone. Such nodes cannot commit the hold of a usual
@@ -28,51 +36,60 @@ import java.util.TreeMap;
  * no partition has acknowledged more than its copy has, all copies are states of the same moment.
  */
 final class MemoryBackup {
-    /** @param aheadMillis how far the time of the partition is ahead of the Unix time */
-    private record State(PartitionStore store, long aheadMillis) {}
+    private static final int PIECE_BYTES = 256 << 10;
+
+    private interface FileWork {
+        void run() throws IOException;
+    }
 
     private final Members.Found cluster;
     private final ReplicaReports before;
     private final Optional<String> login;
     private final PrintWriter terminal;
+    private final SeekableByteChannel file;
+    private final OutputStream out;
+    private final BackupWriter backup;
+    private final LastVotes votes = new LastVotes();
+    /** The partitions that are read again when the votes of all partitions are known. */
+    private final Set<Integer> undecided = new TreeSet<>();
     /** The applied index of each copied partition; the lower index if the partition was read twice. */
     private final SortedMap<Integer, Long> copied = new TreeMap<>();
 
     private boolean hasWarned;
 
-    MemoryBackup(Members.Found cluster, ReplicaReports before, Optional<String> login, PrintWriter terminal) {
+    MemoryBackup(
+            Members.Found cluster,
+            ReplicaReports before,
+            Optional<String> login,
+            SeekableByteChannel file,
+            PrintWriter terminal) {
         this.cluster = cluster;
         this.before = before;
         this.login = login;
         this.terminal = terminal;
+        this.file = file;
+        out = new BufferedOutputStream(Channels.newOutputStream(file), 1 << 20);
+        backup = new BackupWriter(out);
     }
 
-    /** Writes the backup. Only one partition at a time is in memory. */
-    void write(BackupWriter backup, long wallMillis) throws IOException {
+    /** Writes the backup, and returns the number of its items. Only the items that transactions lock stay in memory. */
+    long write(long wallMillis) throws IOException {
         terminal.println(
                 "Files of the nodes are gone, so the backup reads the memory of the nodes. It includes cached items.");
         backup.begin(cluster.name(), wallMillis);
-        LastVotes votes = new LastVotes();
-        List<Integer> undecided = new ArrayList<>();
         for (int partition = 0; partition < cluster.ring().partitions(); partition++) {
-            Optional<State> state = load(partition);
-            if (state.isPresent() && votes.add(state.get().store)) {
-                undecided.add(partition);
-            } else if (state.isPresent()) {
-                write(state.get(), backup);
-            }
+            copy(partition);
         }
-        for (int partition : undecided) {
-            State state = load(partition)
-                    .orElseThrow(() -> new IOException("partition " + partition + " cannot be read again"));
-            votes.add(state.store); // a writable partition may have new transactions
-            votes.decide(state.store);
-            write(state, backup);
+        for (int partition : List.copyOf(undecided)) {
+            if (!copy(partition)) {
+                throw new IOException("partition " + partition + " cannot be read again");
+            }
         }
         if (copied.isEmpty()) {
             throw new IOException("no node has sent a partition");
         }
         backup.end();
+        return backup.items();
     }
 
     /**
@@ -118,30 +135,63 @@ final class MemoryBackup {
         hasWarned = true;
     }
 
-    private static void write(State state, BackupWriter backup) throws IOException {
-        backup.beginPartition(state.store.partition(), state.store.appliedIndex(), state.store.lastCas());
-        StoppedNode.readItems(state.store, backup::items, state.aheadMillis);
-        backup.endPartition();
-    }
-
-    private Optional<State> load(int partition) {
+    /** Tries one replica after the other. Returns false if no replica has sent the partition. */
+    private boolean copy(int partition) throws IOException {
+        out.flush();
+        long begin = file.position();
         for (NodeReport replica : before.sources(partition)) {
             NodeTarget node = cluster.nodes().get(before.nodes().indexOf(replica));
-            // Free the previous partition, so that the heap grows only to the size of the largest partition. Otherwise
-            // the kernel might kill a node in the same container, and with it the last copy of the items.
-            node.outside().shrinkHeap();
             try (NodeConnection connection = new NodeConnection(node, login, NodeConnection.LONG_TIMEOUT_MILLIS)) {
-                long aheadMillis = numberAfter("STATE ", connection.ask("backup " + partition + " state"));
-                PartitionStore store =
-                        StoreSnapshot.restore(partition, cluster.ring().partitions(), new Pieces(connection)::read);
-                copied.merge(partition, store.appliedIndex(), Math::min);
-                return Optional.of(new State(store, aheadMillis));
+                String request = "backup " + partition + (replica.writesByPage() ? " unordered" : " state");
+                long aheadMillis = numberAfter("STATE ", connection.ask(request));
+                copy(
+                        new SnapshotDecoder(partition, cluster.ring().partitions(), new Pieces(connection)::read),
+                        aheadMillis);
+                return true;
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
             } catch (IOException e) {
                 warn("the last writes may be missing in partition " + partition + ", because it cannot be read from "
                         + node.name() + ": " + Reason.of(e) + ".");
+                out.flush();
+                file.truncate(begin);
+                backup.dropPartition();
             }
         }
-        return Optional.empty();
+        return false;
+    }
+
+    /** If the partition has prepared transactions, the first call only notes its votes. */
+    private void copy(SnapshotDecoder snapshot, long aheadMillis) throws IOException {
+        PartitionStore head = snapshot.withoutItems();
+        if (!votes.add(head) || !undecided.add(head.partition())) {
+            votes.decide(head); // a commit takes cas ids
+            toFile(() -> backup.beginPartition(head.partition(), head.appliedIndex(), head.lastCas()));
+            ByteWriter records = new ByteWriter();
+            PartitionStore locked = snapshot.readUnlocked(item -> {
+                ItemRecord.write(item, aheadMillis, records);
+                if (records.length() >= PIECE_BYTES) {
+                    toFile(() -> backup.items(records.toByteArray()));
+                    records.clear();
+                }
+            });
+            votes.decide(locked);
+            toFile(() -> {
+                backup.items(records.toByteArray());
+                StoppedNode.readItems(locked, backup::items, aheadMillis);
+                backup.endPartition();
+            });
+        }
+        copied.merge(head.partition(), head.appliedIndex(), Math::min);
+    }
+
+    /** Keeps a failure of the file apart from a failure of a node. */
+    private static void toFile(FileWork work) {
+        try {
+            work.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static long numberAfter(String word, String line) throws IOException {

@@ -31,11 +31,6 @@ public interface Outside extends Clock {
         }
 
         @Override
-        public void shrinkHeap() {
-            System.gc();
-        }
-
-        @Override
         public long monotonicNanos() {
             return System.nanoTime();
         }
@@ -55,7 +50,4 @@ public interface Outside extends Clock {
     void start(String name, Runnable task);
 
     RandomGenerator random();
-
-    /** Returns unused memory to the operating system. A simulated command has no heap of its own. */
-    default void shrinkHeap() {}
 }

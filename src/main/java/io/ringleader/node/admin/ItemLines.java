@@ -13,9 +13,8 @@ final class ItemLines {
 
     /**
      * Writes the line of {@code lru_crawler metadump} for one item. The line ends in a space and a newline. In
-     * memcached, the fields {@code la} and {@code fetch} describe the accesses to the item. Here, only the store thread
-     * may read this information, but this method runs on another thread. So {@code la} is always 0, and {@code fetch}
-     * is always {@code no}.
+     * memcached, the fields {@code la} and {@code fetch} describe the accesses to the item. Here, a replica does not
+     * know all accesses. So {@code la} is always 0, and {@code fetch} is always {@code no}.
      */
     static boolean metadump(Item item, long expiresAtMillis, ByteWriter out) {
         text("key=", out);

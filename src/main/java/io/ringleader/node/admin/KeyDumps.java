@@ -1,7 +1,5 @@
 package io.ringleader.node.admin;
 
-import static io.ringleader.invariant.Invariant.expect;
-
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.gateway.session.KeyListSource;
 import io.ringleader.loop.Loop;
@@ -9,11 +7,10 @@ import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Replies;
 import io.ringleader.node.apply.StoreHost;
-import io.ringleader.store.CaptureItems;
-import io.ringleader.store.SnapshotCapture;
+import io.ringleader.store.PartitionStore;
+import io.ringleader.store.VisibleItems;
 import io.ringleader.store.command.ByteWriter;
 import io.ringleader.store.item.Item;
-import io.ringleader.store.item.UnreadPages;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,10 +18,9 @@ import java.util.Optional;
 
 /**
  * Lists the keys of all partitions of which this node has a replica. A list is made in pieces: the next piece is made
- * only when the client has read the previous piece. Each partition is listed as it was at one moment, so a key that
- * exists all the time is listed exactly once. This moment is after all writes that were acknowledged before the list
- * began, see {@link CatchUp}. As in memcached, only one list is made at a time. So slow clients keep at most one
- * {@link SnapshotCapture} in memory.
+ * only when the client has read the previous piece. A key that exists all the time is listed exactly once, see
+ * {@link VisibleItems}. So a list needs no capture, and a slow client keeps no old items in memory. The list reflects all
+ * writes that were acknowledged before it began, see {@link CatchUp}. As in memcached, only one list is made at a time.
  */
 public final class KeyDumps {
     /**
@@ -34,7 +30,9 @@ public final class KeyDumps {
     public static final int BACKUPS_MAX = 8;
 
     private static final byte[] NOTHING = {};
+    // A piece ends with the shard in which it reaches about this size, or has looked at this many items.
     private static final int PIECE_BYTES = 32 << 10;
+    private static final long PIECE_ITEMS = 4_096;
 
     private final Router router;
     private final StoreHost store;
@@ -84,121 +82,63 @@ public final class KeyDumps {
         return Optional.of(new PartitionDump(backup, store, clientLoop, snapshotLoop, () -> backups.remove(partition)));
     }
 
-    /** The list of keys for one client. The snapshot loop makes the pieces, and owns the fields that it changes. */
+    /** The list of keys for one client. The store loop makes the pieces, and owns the fields that it changes. */
     final class KeyDump implements KeyListSource {
         private final Line line;
         /** Only the client loop uses this field. */
         private boolean hasBegun;
 
         private long linesLeft;
-        private int partition = -1;
-        private SnapshotCapture captured;
-        /** Items of the current partition; null when all of them are listed. */
-        private CaptureItems items;
-
-        private boolean ended;
-        private boolean lacksMemory;
+        // The next shard to read.
+        private int partition;
+        private int shard;
 
         private KeyDump(Line line, long limit) {
             this.line = line;
             linesLeft = limit;
         }
 
-        /** Makes the next piece. Must not be called again before the taker has received this piece. */
         @Override
         public void next(KeyListSource.Taker taker) {
+            Runnable makePiece = () -> store.withStoreAfter(partition - 1, next -> {
+                byte[] lines = next == null ? NOTHING : nextLines(next);
+                byte[] end = next == null || linesLeft == 0 ? Replies.END : null;
+                clientLoop.execute(() -> taker.accept(lines, end));
+            });
             if (hasBegun) {
-                makePiece(taker);
+                store.loop().execute(makePiece);
             } else {
                 hasBegun = true;
-                CatchUp.begin(router, store, clientLoop, () -> makePiece(taker));
+                CatchUp.begin(router, store, clientLoop, makePiece);
             }
         }
 
-        private void makePiece(KeyListSource.Taker taker) {
-            snapshotLoop.execute(() -> {
-                if (lacksMemory) {
-                    pass(taker, NOTHING, KeyListSource.NO_MEMORY);
-                } else if (items != null) {
-                    writePiece(taker);
-                } else {
-                    store.captureAfter(
-                            partition,
-                            true,
-                            (next, capture) -> snapshotLoop.execute(() -> begin(next, capture, taker)),
-                            () -> snapshotLoop.execute(this::endForMemory));
-                }
-            });
-        }
-
-        private void begin(int next, SnapshotCapture capture, KeyListSource.Taker taker) {
-            if (capture == null) {
-                pass(taker, NOTHING, Replies.END);
-                return;
-            }
-            if (ended) {
-                capture.release();
-                return;
-            }
-            expect(captured == null, "a list holds at most one capture");
-            expect(next > partition, "a list has each partition once");
-            partition = next;
-            captured = capture;
-            items = new CaptureItems(capture, store.times.millis(next));
-            writePiece(taker);
-        }
-
-        private void writePiece(KeyListSource.Taker taker) {
-            try {
-                byte[] lines = nextLines();
-                pass(taker, lines, linesLeft == 0 ? Replies.END : null);
-            } catch (UnreadPages.Revoked _) {
-                pass(taker, NOTHING, KeyListSource.NO_MEMORY);
-            }
-        }
-
-        private byte[] nextLines() {
+        private byte[] nextLines(PartitionStore next) {
+            shard = next.partition() == partition ? shard : 0;
+            partition = next.partition();
             ByteWriter out = new ByteWriter();
             long aheadMillis = store.times.aheadOfWallMillis(partition);
-            while (items != null && out.length() < Marks.size("bytes of a piece of a list of keys", 16, PIECE_BYTES)) {
-                Item item = linesLeft == 0 ? null : items.next();
-                if (item == null) {
-                    release();
-                } else if (line.write(item, item.expiresAtUnixMillis(aheadMillis), out)) {
-                    linesLeft--;
-                }
+            VisibleItems items = next.visibleItems(store.times.millis(partition));
+            int mostBytes = Marks.size("bytes of a piece of a list of keys", 16, PIECE_BYTES);
+            long shards = Math.ceilDiv(VisibleItems.SHARDS * PIECE_ITEMS, Math.max(1, next.itemCount()));
+            for (long end = Math.min(VisibleItems.SHARDS, shard + shards);
+                    shard < end && out.length() < mostBytes;
+                    shard++) {
+                items.read(shard, item -> {
+                    if (linesLeft > 0 && line.write(item, item.expiresAtUnixMillis(aheadMillis), out)) {
+                        linesLeft--;
+                    }
+                });
             }
+            partition += shard == VisibleItems.SHARDS ? 1 : 0;
+            shard %= VisibleItems.SHARDS;
             return out.toByteArray();
         }
 
-        private void pass(KeyListSource.Taker taker, byte[] piece, byte[] end) {
-            clientLoop.execute(() -> taker.accept(piece, end));
-        }
-
-        /** Releases the capture and forgets it, so that the memory of old versions is free. */
-        private void release() {
-            if (captured != null) {
-                captured.release();
-                captured = null;
-                items = null;
-            }
-        }
-
-        private void endForMemory() {
-            lacksMemory = items != null;
-            release();
-        }
-
-        /** Ends this list and releases its capture, so that another list can begin. */
+        /** Ends this list, so that another list can begin. */
         @Override
         public void end() {
-            if (current == this) {
-                current = null;
-                snapshotLoop.execute(() -> {
-                    ended = true;
-                    release();
-                });
-            }
+            current = current == this ? null : current;
         }
     }
 }

@@ -24,6 +24,9 @@ import java.nio.charset.StandardCharsets;
  */
 final class PartitionDump implements KeyListSource {
     private static final byte[] NOTHING = {};
+    /** Ends a backup in place of END, so no client takes it for complete. */
+    private static final byte[] NO_MEMORY = line("SERVER_ERROR " + UnreadPages.Revoked.ANSWER);
+
     private static final int PIECE_BYTES = 256 << 10;
     private static final long FLUSH_SPREAD_MILLIS = 1_000L * TransactionHolds.FLUSH_SPREAD_SECONDS;
 
@@ -33,6 +36,8 @@ final class PartitionDump implements KeyListSource {
     private final int holder;
     private final boolean onlyKeys;
     private final boolean isOfState;
+    private final boolean needsOrder;
+    private final StatePieces state = new StatePieces();
     private final Administration.Cached cached;
     /** Null if the items are captured at once. */
     private final AwaitedHolds.Waiter waiter;
@@ -53,7 +58,6 @@ final class PartitionDump implements KeyListSource {
     private boolean hasPassedFirst;
     private SnapshotCapture capture;
     private CaptureItems items;
-    private StatePieces state;
     private boolean ended;
     private boolean lacksMemory;
 
@@ -63,6 +67,7 @@ final class PartitionDump implements KeyListSource {
         holder = backup.holder();
         onlyKeys = backup.onlyKeys();
         isOfState = backup.isOfState();
+        needsOrder = backup.needsOrder();
         cached = backup.cached();
         waiter = backup.awaitsMoment() ? new AwaitedHolds.Waiter(partition, holder, this::capture) : null;
         this.store = store;
@@ -90,9 +95,6 @@ final class PartitionDump implements KeyListSource {
                 }
             } else if (lacksMemory) {
                 pass(taker, NOTHING, NO_MEMORY);
-            } else if (state != null) {
-                byte[] piece = state.next(pieceBytes());
-                pass(taker, piece, piece.length == 0 ? Replies.END : null);
             } else {
                 try {
                     writePiece(taker);
@@ -116,11 +118,14 @@ final class PartitionDump implements KeyListSource {
 
     /** Runs on the store loop. */
     private void capture() {
-        SnapshotCapture captured = store.captureForReader(
-                partition,
-                !isOfState, // the tools of release 1.3.0 read a state only in order
-                cached != Administration.Cached.NEEDED,
-                () -> snapshotLoop.execute(this::endForMemory));
+        SnapshotCapture captured =
+                store.captureForReader(partition, !needsOrder, cached != Administration.Cached.NEEDED, () -> {
+                    state.release();
+                    snapshotLoop.execute(this::endForMemory);
+                });
+        if (captured != null && isOfState) {
+            state.begin(captured);
+        }
         snapshotLoop.execute(() -> {
             first = begin(captured);
             passFirst();
@@ -145,7 +150,7 @@ final class PartitionDump implements KeyListSource {
             capture.release();
             capture = null;
             items = null;
-            state = null;
+            state.release();
         }
     }
 
@@ -169,7 +174,6 @@ final class PartitionDump implements KeyListSource {
         }
         capture = captured;
         if (isOfState) {
-            state = new StatePieces(captured.encoder());
             return new Piece(line("STATE " + store.times.aheadOfWallMillis(partition)), null);
         }
         if (cached == Administration.Cached.OMITTED && captured.hasCache()) {
@@ -208,6 +212,11 @@ final class PartitionDump implements KeyListSource {
     }
 
     private void writePiece(Taker taker) {
+        if (isOfState) {
+            byte[] piece = state.next(pieceBytes());
+            pass(taker, piece, piece.length == 0 ? Replies.END : null);
+            return;
+        }
         ByteWriter records = new ByteWriter();
         long aheadMillis = store.times.aheadOfWallMillis(partition);
         Item item = null;

@@ -6,26 +6,43 @@ import io.ringleader.store.item.UnreadPages;
  * Decides when the entries of a partition wait for its snapshot: while the old versions of items fill their room, see
  * {@link UnreadPages#isCrowded}. So the writes slow down to the pace of the snapshot.
  *
- * <p>A single entry can overflow this room, for example if it touches many large values. Then the store revokes the capture.
- * If that happens again and again, the entries wait for the whole next snapshot. Otherwise the log would grow for ever.
+ * <p>The entries that the store has received already can overflow this room, for example if they append to many large values.
+ * Then the store revokes the capture. During the next snapshot, the store gets only one entry after each piece. After each
+ * further overflow, an entry waits for four times as many pieces. Otherwise the log could grow for ever.
  */
 final class SnapshotBackpressure {
-    private static final int OVERFLOWS_MAX = 2;
+    private static final int OVERFLOWS_MAX = 15;
 
     /** Null unless the entries may wait for these pages. */
     private UnreadPages pages;
 
-    private boolean holdsAll;
-    /** How many snapshots in a row the store has revoked. */
+    /** Rises when the store revokes a snapshot, and falls after any other snapshot. */
     private int overflows;
+    /** 0 unless the entries pass one by one. */
+    private int piecesPerEntry;
+    /** How many pieces were written since the store got its last entry. */
+    private int pieces;
 
     boolean holdsBackStore() {
-        return holdsAll || (pages != null && pages.isCrowded());
+        return pieces < piecesPerEntry || (pages != null && pages.isCrowded());
+    }
+
+    boolean passesOneByOne() {
+        return piecesPerEntry > 0;
+    }
+
+    void onEntriesPassed() {
+        pieces = 0;
+    }
+
+    void onPieceWritten() {
+        pieces++;
     }
 
     /** Called when the store is asked for a capture. */
     void onBegun() {
-        holdsAll = overflows >= OVERFLOWS_MAX;
+        piecesPerEntry = (1 << (2 * overflows)) / 4;
+        pieces = 0;
     }
 
     void onCaptured(UnreadPages captured) {
@@ -43,8 +60,8 @@ final class SnapshotBackpressure {
 
     /** Called when the snapshot is complete or has failed. */
     void onEnded() {
-        overflows = pages != null && pages.isRevoked() ? overflows + 1 : 0;
+        overflows = Math.clamp(overflows + (pages != null && pages.isRevoked() ? 1L : -1L), 0, OVERFLOWS_MAX);
         pages = null;
-        holdsAll = false;
+        piecesPerEntry = 0;
     }
 }

@@ -11,8 +11,10 @@ import io.ringleader.store.CaptureItems;
 import io.ringleader.store.execute.StoreCounters;
 import io.ringleader.store.execute.StoreCounters.Counter;
 import io.ringleader.store.item.Item;
+import io.ringleader.store.item.UnreadPages;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -29,7 +31,7 @@ final class ItemStatistics {
     private final ClientStats clients;
     private final Environment environment;
     /** The number of items of each size. */
-    private final SharedCalculation<SortedMap<Long, Long>> sizes = new SharedCalculation<>(this::countSizes);
+    private final SharedCalculation<Optional<SortedMap<Long, Long>>> sizes = new SharedCalculation<>(this::countSizes);
 
     ItemStatistics(NodeParts parts) {
         store = parts.store();
@@ -54,15 +56,21 @@ final class ItemStatistics {
 
     /** Answers {@code stats sizes} with a histogram of the sizes of all items. */
     void sizes(StatsWriter writer, Consumer<byte[]> reply) {
-        sizes.request(itemsBySize -> {
-            StatsLines lines = new StatsLines(writer);
-            itemsBySize.forEach((size, count) -> lines.stat(Long.toString(size), count));
-            reply.accept(lines.end());
-        });
+        sizes.request(found -> reply.accept(lines(found, writer)));
+    }
+
+    /** @param found empty if the node had no memory to read all items, see {@link StoreHost#readAll} */
+    static byte[] lines(Optional<? extends Map<?, ?>> found, StatsWriter writer) {
+        if (found.isEmpty()) {
+            return Statistics.written(out -> writer.failure(UnreadPages.Revoked.ANSWER, out));
+        }
+        StatsLines lines = new StatsLines(writer);
+        found.get().forEach((name, value) -> lines.stat(name.toString(), value.toString()));
+        return lines.end();
     }
 
     /** Reads all items once, on the snapshot loop. Passes the result to {@code then} on the client loop. */
-    private void countSizes(Consumer<SortedMap<Long, Long>> then) {
+    private void countSizes(Consumer<Optional<SortedMap<Long, Long>>> then) {
         SortedMap<Long, Long> itemsBySize = new TreeMap<>();
         store.readAll(
                 environment.snapshotLoop(),
@@ -76,6 +84,8 @@ final class ItemStatistics {
                     }
                     ofPartition.forEach((size, count) -> itemsBySize.merge(size, count, Long::sum));
                 },
-                () -> environment.clientLoop().execute(() -> then.accept(itemsBySize)));
+                isWhole -> environment
+                        .clientLoop()
+                        .execute(() -> then.accept(isWhole ? Optional.of(itemsBySize) : Optional.empty())));
     }
 }

@@ -177,6 +177,18 @@ public final class ItemDraft {
         return first.length + second.length + spaces;
     }
 
+    /** Returns whether the draft has exactly this value, as after a touch. */
+    boolean keeps(LargeValue value) {
+        return value != null && first.large == value && valueLength() == value.length();
+    }
+
+    /** Returns an item outside the store. */
+    public Item toItem() {
+        byte[] cell = new byte[cellBytes()];
+        writeTo(cell, 0, null);
+        return new Item(cell, 0, null);
+    }
+
     /** Returns whether the value is that of a transaction's name. */
     boolean isDone() {
         if (valueLength() != Part.DONE.length) {

@@ -64,7 +64,7 @@ public final class ItemTable {
         return shardOf(hash, slots.length);
     }
 
-    static int shardOf(long hash, int shards) {
+    public static int shardOf(long hash, int shards) {
         return (int) (hash >>> (Long.SIZE - SHARD_BITS)) & (shards - 1);
     }
 

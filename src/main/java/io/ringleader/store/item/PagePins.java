@@ -37,22 +37,22 @@ final class PagePins {
         return keptBytes;
     }
 
-    boolean isPinned(int number, byte[] page) {
+    boolean isPinned(int number, Object page) {
         return !isEmpty && find(number, page, false);
     }
 
     /** Returns whether compaction must spare the page, because the node would keep both the page and the moved items. */
-    boolean isSpared(int number, byte[] page) {
+    boolean isSpared(int number, Object page) {
         return !isEmpty && find(number, page, true);
     }
 
     synchronized boolean sparesAny() {
-        return captures.stream().anyMatch(capture -> capture.isByPage);
+        return captures.stream().anyMatch(capture -> capture.isSpared);
     }
 
-    private synchronized boolean find(int number, byte[] page, boolean onlyByPage) {
+    private synchronized boolean find(int number, Object page, boolean onlySpared) {
         for (int i = 0; i < captures.size(); i++) {
-            if (captures.get(i).has(number, page) && (captures.get(i).isByPage || !onlyByPage)) {
+            if (captures.get(i).has(number, page) && (captures.get(i).isSpared || !onlySpared)) {
                 return true;
             }
         }
@@ -60,14 +60,14 @@ final class PagePins {
     }
 
     /** Called before a cell is marked as dead, see {@link UnreadPages#onFreed}. */
-    synchronized void onFreed(int number, byte[] page, int at, int costBytes) {
+    synchronized void onFreed(int number, Object page, int at, int costBytes) {
         for (int i = 0; i < captures.size(); i++) {
             captures.get(i).onFreed(number, page, at, costBytes);
         }
     }
 
     /** Called when the store drops a page. Returns whether the page is pinned. */
-    synchronized boolean onDropped(int number, byte[] page, long heapBytes) {
+    synchronized boolean onDropped(int number, Object page, long heapBytes) {
         boolean isKept = false;
         for (int i = 0; i < captures.size(); i++) {
             isKept |= captures.get(i).onDropped(number, page, heapBytes);
@@ -77,7 +77,7 @@ final class PagePins {
     }
 
     /** Called when a capture has released a dropped page. */
-    synchronized void onLetGo(int number, byte[] page, long heapBytes) {
+    synchronized void onLetGo(int number, Object page, long heapBytes) {
         keptBytes = keptBytes - (isPinned(number, page) ? 0 : heapBytes);
     }
 

@@ -21,14 +21,21 @@ public final class UnreadPages {
 
     /** Tells a reader that the rest of its items is gone, see {@link #revoke}. */
     public static final class Revoked extends RuntimeException {
+        /** What the client of the reader gets. */
+        public static final String ANSWER =
+                "ended early: this node has no memory for the old values that were still to be read";
+
         private static final long serialVersionUID = 1;
 
-        Revoked() {
-            super("The node had no memory for the old versions of items that a capture needs.");
+        public Revoked() {
+            super(ANSWER);
         }
     }
 
     public final boolean isByPage;
+    /** See {@link PagePins#isSpared}. Only the store thread uses this field. */
+    boolean isSpared;
+
     private final PagePins pins;
     /** By number; null once this capture has released the page. */
     private final byte[][] pages;
@@ -60,6 +67,7 @@ public final class UnreadPages {
             PagePins pins, boolean isByPage, byte[][] pages, LargeValue[] large, int[] filledBytes, BitSet onlyCached) {
         this.pins = pins;
         this.isByPage = isByPage;
+        isSpared = isByPage;
         this.pages = pages;
         largeValues = large;
         this.filledBytes = filledBytes;
@@ -89,7 +97,7 @@ public final class UnreadPages {
         return null;
     }
 
-    /** Lets go of the present page, and begins the next page. Returns false if no page is left. */
+    /** Releases the present page, and begins the next page. Returns false if no page is left. */
     private boolean turnPage() {
         synchronized (pins) {
             letGo(reading);
@@ -113,7 +121,7 @@ public final class UnreadPages {
         }
     }
 
-    /** Lets go of all pages. Nobody may be reading an item. */
+    /** Releases all pages. Nobody may be reading an item. */
     public void release() {
         isReleased = true;
         letGoOfAll();
@@ -130,6 +138,11 @@ public final class UnreadPages {
         return costBytes;
     }
 
+    /** Makes compaction spare the pages even of a capture in order, because its reader may be slow. Called on the store thread. */
+    public void spare() {
+        isSpared = true;
+    }
+
     /** Sets the cost above which the writes must wait for the reader. Only a snapshot has such a limit. */
     public void allow(long bytes) {
         allowedBytes = bytes;
@@ -140,12 +153,12 @@ public final class UnreadPages {
         return isRevoked || costBytes > allowedBytes / 2;
     }
 
-    /** Returns whether the store must get no more entries until the reader has let go of some pages. */
+    /** Returns whether the store must get no more entries until the reader has released some pages. */
     public boolean isCrowded() {
         return !isRevoked && costBytes > allowedBytes;
     }
 
-    /** Lets go of the pages that have only cached items. */
+    /** Releases the pages that have only cached items. */
     public void omitCached() {
         require(isByPage, "a capture in order has all items");
         synchronized (pins) {
@@ -187,13 +200,17 @@ public final class UnreadPages {
 
     // ---- only inside the monitor
 
-    /** Compares the arrays, because the store gives the number of a dropped page to a new page. */
-    boolean has(int number, byte[] page) {
-        return number < pages.length && pages[number] == page;
+    /**
+     * Compares the objects, because the store gives the number of a dropped page to a new page.
+     *
+     * @param page the array, or the large value. A touch of a large value replaces the array
+     */
+    boolean has(int number, Object page) {
+        return number < pages.length && (pages[number] == page || largeValues[number] == page);
     }
 
     /** @param bytes what the new hole costs */
-    void onFreed(int number, byte[] page, int cell, int bytes) {
+    void onFreed(int number, Object page, int cell, int bytes) {
         if (isByPage && has(number, page)) {
             diedLater[number] = diedLater[number] == null ? new BitSet() : diedLater[number];
             diedLater[number].set(cell / Item.HEADER_BYTES); // each cell is longer than its header
@@ -202,7 +219,7 @@ public final class UnreadPages {
     }
 
     /** Returns whether this capture keeps the page. */
-    boolean onDropped(int number, byte[] page, long heapBytes) {
+    boolean onDropped(int number, Object page, long heapBytes) {
         boolean keeps = has(number, page);
         if (keeps) {
             dropped.set(number);
@@ -220,7 +237,7 @@ public final class UnreadPages {
     }
 
     private void letGo(int number) {
-        byte[] page = pages[number];
+        Object page = largeValues[number] == null ? pages[number] : largeValues[number];
         if (page != null) {
             pages[number] = null;
             largeValues[number] = null;

@@ -338,16 +338,11 @@ public final class RunExecutor {
         while (old.next()) {
             if (old.changes()) {
                 ByteBuffer key = ByteBuffer.wrap(parts, old.keyOffset, old.keyLength);
-                saved.put(key, old.has(Part.STORE) ? savedItem(old) : null);
+                saved.put(
+                        key,
+                        old.has(Part.STORE) ? draftOf(old, new ItemDraft(), 0).toItem() : null);
             }
         }
-    }
-
-    private static Item savedItem(PartReader old) {
-        ItemDraft draft = draftOf(old, new ItemDraft(), 0);
-        byte[] cell = new byte[draft.cellBytes()];
-        draft.writeTo(cell, 0, null);
-        return new Item(cell, 0, null);
     }
 
     private static ItemDraft draftOf(PartReader old, ItemDraft draft, long accessedAtMillis) {

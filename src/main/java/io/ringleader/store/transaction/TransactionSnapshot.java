@@ -109,4 +109,13 @@ public final class TransactionSnapshot {
         }
         return saved;
     }
+
+    /** Like the other {@code savedByRuns}, for the present state. */
+    public static Map<ByteBuffer, Item> savedByRuns(Transactions transactions) {
+        Map<ByteBuffer, Item> saved = new HashMap<>();
+        transactions.records().stream()
+                .filter(record -> record.isRun && record.state == State.PREPARED)
+                .forEach(record -> RunExecutor.readSaved(record.parts, saved));
+        return saved;
+    }
 }

@@ -70,7 +70,7 @@ class StoreHostTest {
                     seen.add(partition);
                     storeLoop.execute(() -> host.remove(partition));
                 },
-                () -> seen.add(-1));
+                isWhole -> seen.add(-1));
         world.runMillis(10);
         assertThat(seen).containsExactly(0, 1, 2, -1);
     }
@@ -105,6 +105,75 @@ class StoreHostTest {
         }
         fill(161);
         assertThat(seen).as("the readers that were ended").startsWith(1, 2).doesNotContain(3);
+    }
+
+    /** Fills partition 0, and captures it for a reader that hangs. */
+    private SnapshotCapture captureFilled() {
+        host.add(0);
+        fill(1);
+        return host.captureForReader(0, true, false, () -> {});
+    }
+
+    @Test
+    void theItemsOfADeletedReplicaCountWhileACaptureReadsThem() {
+        SnapshotCapture capture = captureFilled();
+        host.remove(0);
+        assertThat(host.facts().memory().keptBytes()).isGreaterThan(400_000);
+        capture.release();
+        assertThat(host.facts().memory().keptBytes()).isZero();
+    }
+
+    @Test
+    void theReaderOfAReplacedStoreEndsOnlyWhenNewItemsNeedItsMemory() {
+        host.heap.limit(700_000, ItemHeap.unlimited());
+        SnapshotCapture capture = captureFilled();
+        storeLoop.execute(() -> host.replace(0, new PartitionStore(0), 1));
+        world.runMillis(1);
+        assertThat(capture.pages.isRevoked()).isFalse();
+        fill(1);
+        assertThat(capture.pages.isRevoked()).isTrue();
+    }
+
+    @Test
+    void aReaderEndsWhenASnapshotThatIsBeingLoadedNeedsItsMemory() {
+        ItemHeap heap = ItemHeap.unlimited();
+        host.heap.limit(2 << 20, heap);
+        SnapshotCapture capture = captureFilled();
+        host.heap.allowNoOrderIf(() -> true);
+        host.start();
+        fill(41);
+        assertThat(capture.pages.isRevoked()).isFalse();
+        heap.beginToLoad().onLoaded(3 << 19, 1 << 20);
+        world.runMillis(1);
+        assertThat(capture.pages.isRevoked()).isTrue();
+    }
+
+    @Test
+    void oldVersionsLeaveNoRoomToLoadASnapshotBesideTheItems() {
+        ItemHeap heap = new ItemHeap(2 << 20, () -> 0);
+        host.heap.limit(2 << 20, heap);
+        captureFilled();
+        assertThat(heap.hasRoomFor(450_000)).isTrue();
+        fill(41);
+        host.heap.reportSizes();
+        assertThat(heap.hasRoomFor(450_000)).isFalse();
+    }
+
+    @Test
+    void aReaderOfAllPartitionsFailsAfterThreeRevokedCaptures() {
+        host.add(0);
+        List<Boolean> results = new ArrayList<>();
+        StoreHost.CaptureTaker reader = (partition, capture) -> {
+            seen.add(partition);
+            if (seen.size() < 10) {
+                capture.pages.revoke();
+            }
+            capture.digest();
+        };
+        host.readAll(snapshotLoop, true, reader, results::add);
+        world.runMillis(10);
+        assertThat(seen).hasSize(3);
+        assertThat(results).containsExactly(false);
     }
 
     private void storeAnItem(int partition) {

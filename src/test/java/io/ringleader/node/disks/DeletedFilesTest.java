@@ -208,6 +208,26 @@ class DeletedFilesTest {
         assertThat(isComplete).isFalse();
     }
 
+    @Tag("check")
+    @Test
+    void aBackupFromMemoryContinuesAtAnotherReplicaInTheMiddleOfAPartition() throws Exception {
+        start(1, 3, 1);
+        OneThreadCluster.setKeys(cluster.client(1), 1_000, key -> VALUE);
+        cluster.runMillis(500);
+        cluster.nodes().forEach(node -> delete(node, LOGS));
+        beforeCopy = this::killSourceAfterFirstBytes;
+        assertThat(backUp()).hasSize(1_000);
+        assertThat(terminal.toString()).contains("cannot be read from");
+    }
+
+    private void killSourceAfterFirstBytes() {
+        if (directory.resolve("backup").toFile().length() > 1 << 19) {
+            cluster.kill(1);
+        } else {
+            cluster.world().afterMicros(20, this::killSourceAfterFirstBytes);
+        }
+    }
+
     private void restartAfterALastWrite() {
         cluster.runMillis(5_000);
         cluster.set(1, "last", "x");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.config.CommandOrder;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.OneThreadCluster;
+import io.ringleader.node.RawClient;
 import io.ringleader.raft.SnapshotPoint;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -15,12 +16,13 @@ import org.junit.jupiter.api.Test;
 @Tag("check")
 class FullPartitionTest {
     private static final long HEAP_BYTES = 8 << 20;
+    private static final String APPEND = "append key%d 0 0 1 noreply\r\nx\r\n";
 
     private final OneThreadCluster cluster = new OneThreadCluster(1, options -> {
         options.nodes = 1;
         options.partitions = 1;
         options.itemHeapBytes = HEAP_BYTES;
-        options.order = CommandOrder.KEY; // so that many touches share an entry
+        options.order = CommandOrder.KEY; // so that many commands share an entry
         options.itemMaxBytes = 128 << 10;
         options.batchMaxBytes = 256 << 10;
         options.maxAppendBytes = 256 << 10;
@@ -41,6 +43,15 @@ class FullPartitionTest {
         client = cluster.start().awaitLeaders().client(1);
         while (set(keys, "a").equals("STORED")) {
             keys++;
+        }
+    }
+
+    /** Leaves room for appends. */
+    private void fillWithLargeValues() {
+        valueBytes = 100_000;
+        fill();
+        for (int i = 0; i < 3; i++) {
+            assertThat(client.ask("delete key" + --keys)).isEqualTo("DELETED");
         }
     }
 
@@ -98,7 +109,7 @@ class FullPartitionTest {
     void writesWaitOnlyASecondForASnapshotThatHangs() {
         fill();
         beginSnapshot(20_000);
-        assertThat(overwriteAll()).isLessThan(1_100);
+        assertThat(overwriteAll()).isLessThan(1_000);
     }
 
     @Test
@@ -111,31 +122,116 @@ class FullPartitionTest {
         assertThat(cluster.facts(1).replicas().getFirst().limitBytes()).isGreaterThan(HEAP_BYTES * 3 / 4);
     }
 
-    private void touchAll(int seconds) {
-        String touches = IntStream.range(0, keys)
-                .mapToObj(key -> "touch key" + key + " " + seconds + " noreply\r\n")
-                .collect(Collectors.joining());
-        assertThat(client.ask(touches + "touch key0 " + seconds)).isEqualTo("TOUCHED");
+    private String forAll(String command) {
+        return IntStream.range(0, keys).mapToObj(command::formatted).collect(Collectors.joining());
+    }
+
+    private void changeAll(String command) {
+        assertThat(client.ask(forAll(command) + "touch key0 0")).isEqualTo("TOUCHED");
+    }
+
+    /** Copies all values with few entries. */
+    private void appendToAll() {
+        changeAll(APPEND);
+    }
+
+    @Test
+    void touchesOfLargeValuesNeitherWaitForASnapshotNorEndIt() {
+        fillWithLargeValues();
+        long index = beginSnapshot(800);
+        assertThat(cluster.millisOf(() -> changeAll("touch key%d 1000 noreply\r\n")))
+                .isLessThan(100);
+        cluster.runMillis(2_000);
+        assertThat(snapshot().index()).isEqualTo(index);
     }
 
     @Test
     void anEntryThatCopiesAllValuesEndsTheSnapshotInsteadOfTheNode() {
-        valueBytes = 100_000;
-        fill();
+        fillWithLargeValues();
         beginSnapshot(800);
-        touchAll(1_000);
+        client.sendOnly(forAll(APPEND));
+        cluster.runMillis(100);
         assertThat(keptBytes()).isLessThan(HEAP_BYTES / 2);
     }
 
     @Test
     void aSnapshotEndsEvenIfEachEntryCopiesAllValues() {
-        valueBytes = 100_000;
-        fill();
+        fillWithLargeValues();
         long index = beginSnapshot(1);
-        for (int round = 0; round < 300 && snapshot().index() < index; round++) {
-            touchAll(1_000 + round);
+        for (int round = 0; round < 400 && snapshot().index() < index; round++) {
+            appendToAll();
             cluster.runMillis(60);
         }
         assertThat(snapshot().index()).isGreaterThanOrEqualTo(index);
+    }
+
+    private boolean isWritingSnapshot() {
+        return cluster.disk(1).paths().stream()
+                .anyMatch(path -> path.startsWith("snapshots/") && !path.endsWith(".snap"));
+    }
+
+    @Test
+    void afterOverflowsAWriteDoesNotWaitForTheWholeSnapshot() {
+        fillWithLargeValues();
+        long index = beginSnapshot(1);
+        for (int overflows = 0; overflows < 2; overflows++) {
+            appendToAll();
+            cluster.runUntil(() -> !isWritingSnapshot(), 1_000, "the snapshot is given up");
+            cluster.runUntil(this::isWritingSnapshot, 10_000, "the next snapshot begins");
+        }
+        assertThat(set(0, "b")).isEqualTo("STORED");
+        assertThat(snapshot().index()).isLessThan(index);
+    }
+
+    @Test
+    void aSlowListOfKeysHasEachKeyOnceAlthoughAllItemsAreOverwritten() {
+        valueBytes = 500;
+        fill();
+        RawClient reader = beginToRead("lru_crawler metadump all", 0);
+        overwriteAll();
+        assertThat(readToEnd(reader)
+                        .lines()
+                        .filter(line -> line.startsWith("key="))
+                        .map(line -> line.split(" ")[0]))
+                .hasSize(keys)
+                .doesNotHaveDuplicates();
+    }
+
+    private String readToEnd(RawClient reader) {
+        reader.setReading(true);
+        cluster.runUntil(
+                () -> reader.text().endsWith("END\r\n") || reader.text().endsWith("to be read\r\n"),
+                10_000,
+                "the answer ends");
+        return reader.text();
+    }
+
+    /** Returns a client that has stopped after this many bytes. */
+    private RawClient beginToRead(String command, long bytes) {
+        RawClient reader = new RawClient(cluster, 1, command + "\r\n");
+        cluster.runUntil(() -> reader.text().length() > bytes, 10_000, "the answer begins");
+        reader.setReading(false);
+        cluster.runMillis(100);
+        return reader;
+    }
+
+    @Test
+    void aRescueKeepsNoItemsThatItHasSent() {
+        fill();
+        RawClient reader = beginToRead("backup 0 unordered", HEAP_BYTES / 2);
+        for (int key = 0; key < keys / 2; key++) {
+            assertThat(set(key, "b")).isEqualTo("STORED");
+        }
+        assertThat(readToEnd(reader).endsWith("END\r\n")).isTrue();
+    }
+
+    @Test
+    void aRescueInOrderEndsInsteadOfTheNodeEvenIfItsLoopHangs() {
+        fillWithLargeValues();
+        RawClient reader = beginToRead("backup 0 state", 0);
+        cluster.stallLoop(1, "snapshot", 800);
+        appendToAll();
+        assertThat(keptBytes()).isLessThan(HEAP_BYTES / 2);
+        assertThat(readToEnd(reader).endsWith("END\r\n")).isFalse();
     }
 }

@@ -73,6 +73,14 @@ class SnapshotWithoutRoomTest {
     }
 
     @Test
+    void aListOfKeysWaitsForTheLoad() {
+        dropItems();
+        assertThat(cluster.askRaw(3, "lru_crawler metadump all\r\n", "END\r\n").lines())
+                .filteredOn(line -> line.startsWith("key="))
+                .hasSize(KEYS + 1);
+    }
+
+    @Test
     void aCrashBeforeTheLoadLosesNothing() {
         dropItems();
         cluster.crash(3);
@@ -80,14 +88,29 @@ class SnapshotWithoutRoomTest {
         requireSameReplicaWithAllItems();
     }
 
-    @Test
-    void afterDamageToTheFileTheNodeStartsWithItsOldState() {
-        dropItems();
+    private void damageReceivedFile() {
         String newest = cluster.disk(3).paths().stream()
                 .filter(path -> path.startsWith("snapshots/0/") && path.endsWith(".snap"))
                 .max(String::compareTo)
                 .orElseThrow();
         cluster.disk(3).flipBit(newest, 100_000, 0);
+    }
+
+    @Test
+    void afterACrashAndDamageToTheFileTheOtherNodesRefillTheNode() {
+        dropItems();
+        damageReceivedFile();
+        cluster.crash(3);
+        assertThat(cluster.startDamaged(3)).isTrue();
+        cluster.awaitPlacement();
+        cluster.awaitEqualReplicas();
+        assertThat(cluster.probe(3).store().usedBytes(0)).isGreaterThan(KEYS * 16_000L);
+    }
+
+    @Test
+    void afterDamageToTheFileTheNodeStartsWithItsOldState() {
+        dropItems();
+        damageReceivedFile();
         cluster.mayFail(3);
         cluster.runUntil(() -> !cluster.isUp(3), 2 * STALL_MILLIS, "node 3 stops");
         assertThat(cluster.start(3)).isTrue();

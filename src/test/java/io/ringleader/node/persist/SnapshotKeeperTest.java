@@ -4,6 +4,7 @@ import static io.ringleader.storage.Storage.paths;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.budget.ItemHeap;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Message.InstallSnapshot;
@@ -123,6 +124,17 @@ class SnapshotKeeperTest {
         }
         assertThat(files()).isEmpty();
         receiveFrom(0);
+    }
+
+    @Test
+    void aCompleteFileIsVerifiedAgainBeforeTheReplicaDropsItsItems() {
+        writeSource();
+        receiveFrom(0);
+        target.limitHeap(new ItemHeap(1, () -> 0));
+        assertThat(target.receive(3, chunk(0))).contains(SnapshotKeeper.Received.NEEDS_ROOM);
+        assertThat(disk.rot(path -> path.endsWith(".snap"), false)).isPresent();
+        assertThat(target.receive(3, chunk(0))).contains(SnapshotKeeper.Received.upTo(0));
+        assertThat(files()).isEmpty();
     }
 
     @Test

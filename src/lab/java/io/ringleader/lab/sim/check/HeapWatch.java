@@ -47,9 +47,10 @@ public final class HeapWatch {
     /** These fields keep the requests that a relay remembers. Together, they may grow to {@link Relay#memoryMaxBytes}. */
     private static final Set<String> OF_RELAY = Set.of("Relay.passed", "Relay.attempts", "Passed.source");
 
-    /** A capture shares the pages of the items, and the input of simulated connections has no limit. */
-    private static final Set<String> MAY_BE_LARGE =
-            Set.of("UnreadPages.pages", "ItemsInOrder.pages", "VirtualConnection");
+    /** These fields keep the pages of a capture. The node must count each page as items or as old versions. */
+    private static final Set<String> OF_CAPTURES = Set.of("UnreadPages.pages", "ItemsInOrder.pages");
+    /** The input of simulated connections has no limit. */
+    private static final Set<String> MAY_BE_LARGE = Set.of("VirtualConnection");
     /** Any other field may take 1 / UNCOUNTED_SHARE of the heap, in addition to what the budgets count. */
     private static final int UNCOUNTED_SHARE = 12;
 
@@ -120,8 +121,11 @@ public final class HeapWatch {
 
     /** Finds memory without a budget, even if the heap has room for it because there are few items or partitions. */
     private void requireCounted(int node, RetainedHeap heap, long uncountedMaxBytes) {
-        long countedBytes = budgetBytes(node);
+        long budgetBytes = budgetBytes(node);
+        long pageBytes = cluster.probe(node).storedBytes()
+                + cluster.probe(node).store().facts().memory().keptBytes();
         heap.byField().forEach((field, bytes) -> {
+            long countedBytes = budgetBytes + (OF_CAPTURES.contains(field) ? pageBytes : 0);
             if (bytes > HEAP_PER_COUNTED_BYTE * countedBytes + uncountedMaxBytes
                     && !OF_DATA.matcher(field).matches()
                     && !MAY_BE_LARGE.contains(field)) {
