@@ -280,6 +280,9 @@ bench-restart: build ## Measure what snapshots of a GiB cost, and how long a res
 bench-repartition: build ## Measure the longest wait of a client during a repartition (ARGS="1000000 1000": items, bytes of a value)
 	@src/lab/bin/repartition-pause.sh $(or $(ARGS),1000000 1000)
 
+bench-large: build ## Time a restart, refill, backup, restore and split of large nodes (ARGS="1 400000 10000": partitions, items, bytes of a value)
+	@src/lab/bin/large-partition.py $(or $(ARGS),1 400000 10000)
+
 bench-backup: build ## Measure the longest wait of a client while backups run (SECONDS=20)
 	@src/lab/bin/backup-pause.sh $(or $(SECONDS),20)
 
