@@ -2,7 +2,7 @@
 """Fills three nodes, and times what an operator does with them. The arguments are partitions, items, and the bytes of a value.
 
 For each step, prints its time, and the longest wait and the errors of a client of the proxy that writes and reads again and again.
-HEAP is the heap of each node.
+HEAP is the heap of each node. With NODES=1, a single node has the disk to itself, and there is no refill.
 """
 import contextlib
 import os
@@ -21,7 +21,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 LAUNCHER = str(ROOT / "bin/ringleader")
 PORT = int(os.environ.get("PORT", "21611"))
-NODES = (1, 2, 3)
+NODES = range(1, 1 + int(os.environ.get("NODES", "3")))
 PROXY = 0
 PATIENCE_SECONDS = 900
 
@@ -79,7 +79,8 @@ class Cluster:
             f'[[node]]\nid = {node}\nclient = "127.0.0.1:{PORT + node}"\npeer = "127.0.0.1:{PORT + 10 + node}"\ndata = "n{node}"\n'
             for node in NODES
         )
-        (work / "c.toml").write_text(f'[cluster]\nname = "large"\nallow_proxies = true\npartitions = {partitions}\n{members}')
+        layout = f"partitions = {partitions}\nreplicas = {len(NODES)}\n"
+        (work / "c.toml").write_text(f'[cluster]\nname = "large"\nallow_proxies = true\n{layout}{members}')
 
     def start(self, *nodes: int) -> None:
         environment = os.environ | {"RINGLEADER_JAVA_OPTS": "-Xmx" + os.environ.get("HEAP", "6g")}
@@ -131,6 +132,16 @@ def leader() -> int:
     return max(NODES, key=lambda node: list(stats(node, "raft").values()).count("leader"))
 
 
+def refill(cluster: Cluster) -> None:
+    node = leader()
+    empty = node % len(NODES) + 1
+    cluster.stop(signal.SIGTERM, empty)
+    shutil.rmtree(cluster.work / f"n{empty}")
+    with step("refill"), cluster.writing(node, "--rate", "2000"):
+        cluster.start(empty)
+        cluster.wait_until(lambda: cluster.has_all(empty))
+
+
 def measure(cluster: Cluster) -> None:
     cluster.start(*NODES, PROXY)
     cluster.wait_until(lambda: all(map(serves, cluster.nodes)))
@@ -138,6 +149,8 @@ def measure(cluster: Cluster) -> None:
     with step("fill"):
         subprocess.run(cluster.sets(node, "--preload", "--seconds", "1"), stdout=subprocess.DEVNULL, check=True)
     print(f"each node has {int(stats(node)['bytes']) / 1e9:.1f} GB of items", flush=True)
+    if len(NODES) > 1:
+        refill(cluster)
     with step("snapshot"), cluster.writing(node):
         wanted = cluster.snapshots(node) + cluster.partitions
         cluster.wait_until(lambda: cluster.snapshots(node) >= wanted)
@@ -146,12 +159,6 @@ def measure(cluster: Cluster) -> None:
         cluster.start(*NODES)
         cluster.wait_until(lambda: all(map(cluster.has_all, NODES)) and serves(PROXY))
     node = leader()
-    empty = node % 3 + 1
-    cluster.stop(signal.SIGTERM, empty)
-    shutil.rmtree(cluster.work / f"n{empty}")
-    with step("refill"), cluster.writing(node, "--rate", "2000"):
-        cluster.start(empty)
-        cluster.wait_until(lambda: cluster.has_all(empty))
     with step("backup"), cluster.writing(node, "--rate", "2000"):
         cluster.tool("backup", "--out", "large.backup")
     with step("flush"):
