@@ -152,7 +152,7 @@ def measure(cluster: Cluster) -> None:
     if len(NODES) > 1:
         refill(cluster)
     with step("snapshot"), cluster.writing(node):
-        wanted = cluster.snapshots(node) + cluster.partitions
+        wanted = cluster.snapshots(node) + cluster.partitions + 1  # the first may have begun already
         cluster.wait_until(lambda: cluster.snapshots(node) >= wanted)
     cluster.stop(signal.SIGKILL, *NODES)
     with step("restart", is_probed=False):
