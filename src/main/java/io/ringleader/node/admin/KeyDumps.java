@@ -1,5 +1,7 @@
 package io.ringleader.node.admin;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.ringleader.gateway.routing.Router;
 import io.ringleader.gateway.session.KeyListSource;
 import io.ringleader.loop.Loop;
@@ -30,6 +32,9 @@ public final class KeyDumps {
     public static final int BACKUPS_MAX = 8;
 
     private static final byte[] NOTHING = {};
+    /** Ends a list in place of END, so no client takes a part of a partition for all its keys. */
+    private static final byte[] REPLICA_GONE =
+            "SERVER_ERROR this node has lost a replica while it listed its keys, ask again\r\n".getBytes(US_ASCII);
     // A piece ends with the shard in which it reaches about this size, or has looked at this many items.
     private static final int PIECE_BYTES = 32 << 10;
     private static final long PIECE_ITEMS = 4_096;
@@ -101,8 +106,9 @@ public final class KeyDumps {
         @Override
         public void next(KeyListSource.Taker taker) {
             Runnable makePiece = () -> store.withStoreAfter(partition - 1, next -> {
-                byte[] lines = next == null ? NOTHING : nextLines(next);
-                byte[] end = next == null || linesLeft == 0 ? Replies.END : null;
+                boolean isCutShort = shard > 0 && (next == null || next.partition() != partition);
+                byte[] lines = next == null || isCutShort ? NOTHING : nextLines(next);
+                byte[] end = isCutShort ? REPLICA_GONE : next == null || linesLeft == 0 ? Replies.END : null;
                 clientLoop.execute(() -> taker.accept(lines, end));
             });
             if (hasBegun) {
@@ -114,7 +120,6 @@ public final class KeyDumps {
         }
 
         private byte[] nextLines(PartitionStore next) {
-            shard = next.partition() == partition ? shard : 0;
             partition = next.partition();
             ByteWriter out = new ByteWriter();
             long aheadMillis = store.times.aheadOfWallMillis(partition);

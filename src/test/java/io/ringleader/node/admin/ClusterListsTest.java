@@ -43,6 +43,29 @@ class ClusterListsTest {
         return client.text().split("key=").length - 1;
     }
 
+    @Tag("check")
+    @Test
+    void aListFailsIfItsNodeLosesAReplicaInTheMiddleOfIt() {
+        OneThreadCluster cluster = OneThreadCluster.forProxies(1, options -> {
+            options.partitions = 1;
+            options.spares = 1;
+        });
+        TextClient writer = cluster.client(1);
+        for (int i = 0; i < 3_000; i++) {
+            writer.ask(TextClient.set("k".repeat(200) + i, 0, "v"));
+        }
+        RawClient reader = new RawClient(cluster, 3, "lru_crawler metadump all\r\n");
+        cluster.runUntil(() -> !reader.text().isEmpty(), 10_000, "the list begins");
+        reader.setReading(false);
+
+        cluster.apply(3, 1, 2, 4);
+        cluster.runUntil(() -> cluster.rafts(3).isEmpty(), 20_000, "the replica has moved");
+        reader.setReading(true);
+        cluster.runMillis(1_000);
+
+        assertThat(reader.text().lines().toList().getLast()).startsWith("SERVER_ERROR");
+    }
+
     @Test
     void aNodeWithoutAMajorityStillListsItsKeys() {
         OneThreadCluster cluster = OneThreadCluster.running(15);
