@@ -130,6 +130,12 @@ final class BatchAttempts {
         waitingSinceNanos = nowNanos;
     }
 
+    /** Lets the rest of a long read count as a new batch, because no batch joins a batch that is being repeated. */
+    void restartCount() {
+        count = 0;
+        hints = 0;
+    }
+
     /** Whether the batch was sent only once, and waits for its result. */
     boolean isFirst() {
         return count == 1 && awaitsResult();

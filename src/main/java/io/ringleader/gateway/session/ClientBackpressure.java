@@ -58,6 +58,8 @@ final class ClientBackpressure implements Budget.Waiter {
 
     private long keyHash;
     private boolean isWrite;
+    /** The {@link #stripe} of the first request of the queue. */
+    private int firstStripe;
     /** Whether the request has waited too long for memory. */
     private boolean isRefusing;
 
@@ -200,14 +202,22 @@ final class ClientBackpressure implements Budget.Waiter {
      */
     private boolean claimInLane() {
         int lane = lane();
-        int usual = ClientMemory.lane(partition);
-        return claim.grow(bytes, lane, lane == usual ? ClientMemory.sideLane(partition) : usual);
+        firstStripe = stripe();
+        int usual = ClientMemory.lane(firstStripe);
+        return claim.grow(bytes, lane, lane == usual ? ClientMemory.sideLane(firstStripe) : usual);
     }
 
     private int lane() {
         boolean wouldStepAside = partition != ClientMemory.SEVERAL_PARTITIONS
                 && services.router().status.wouldStepAside(partition, isWrite, keyHash);
-        return wouldStepAside ? ClientMemory.sideLane(partition) : ClientMemory.lane(partition);
+        return wouldStepAside ? ClientMemory.sideLane(stripe()) : ClientMemory.lane(stripe());
+    }
+
+    /** Returns which pair of lanes the request uses. All requests for one key use the same pair. */
+    private int stripe() {
+        return partition == 0 && services.router().partitions() == 1
+                ? Math.floorMod(keyHash, ClientMemory.STRIPES)
+                : partition;
     }
 
     boolean hasClaimed() {
@@ -251,7 +261,8 @@ final class ClientBackpressure implements Budget.Waiter {
     }
 
     void onSteppedAside(int inPartition) {
-        claim.moveAside(ClientMemory.lane(inPartition), ClientMemory.sideLane(inPartition));
+        int stripe = services.router().partitions() == 1 ? Math.max(0, firstStripe) : inPartition;
+        claim.moveAside(ClientMemory.lane(stripe), ClientMemory.sideLane(stripe));
     }
 
     @Override

@@ -14,7 +14,7 @@ class PartitionQueueTest {
     @Test
     void aBatchHasAtMostSomeThousandCommands() {
         RouterSettings settings = new RouterSettings(1, 1, 1 << 20, Long.MAX_VALUE, 0);
-        PartitionQueue queue = new PartitionQueue(0, true, false, 0);
+        PartitionQueue queue = new PartitionQueue(0, 16, true, false, 0);
         int commands = 0;
         while (queue.hasRoomFor(10, 0, settings)) {
             queue.add(out -> CommandWriter.delete(out, KEY, 0, 1), 0, null, 0, 0, 0);
@@ -25,7 +25,7 @@ class PartitionQueueTest {
 
     @Test
     void triesOfGrowingAgeDoNotShortenTheTimeoutOfANewCommand() {
-        PartitionQueue queue = new PartitionQueue(0, true, false, 0);
+        PartitionQueue queue = new PartitionQueue(0, 16, true, false, 0);
         LongStream.of(5_000, 2_600, 200).forEach(left -> askWithTimeLeft(queue, left));
         queue.endBatch();
 
@@ -34,7 +34,7 @@ class PartitionQueueTest {
 
     @Test
     void aLateTryGetsItsOwnBatchEvenIfManyBatchesWait() {
-        PartitionQueue queue = new PartitionQueue(0, true, false, 0);
+        PartitionQueue queue = new PartitionQueue(0, 16, true, false, 0);
         for (int i = 0; i < 20; i++) {
             askWithTimeLeft(queue, 5_000);
             askWithTimeLeft(queue, 200);
