@@ -82,11 +82,12 @@ class BatchWindowTest {
     }
 
     @Test
-    void aLongBatchWaitsIfAnyOfItsClientsHasAWriteInFlight() {
-        ClientSide.Client first = side.client().says("delete k\r\n".repeat(100));
+    void aBatchWaitsIfAnyOfItsClientsHasAWriteInFlight() {
+        ClientSide.Client first = side.client().says("delete k\r\n".repeat(50));
         side.client().says("delete k\r\ndelete k\r\n");
-        first.says("delete k\r\n".repeat(99));
-        assertThat(commandsOfBatches()).containsExactly(100);
+        side.world.runMillis(2);
+        first.says("delete k\r\n");
+        assertThat(commandsOfBatches()).containsExactly(50);
     }
 
     @Test
