@@ -32,6 +32,9 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 abstract class Candidate {
+    /** Ends the name of a cluster that has one partition instead of the default of 16. */
+    static final String ONE_PARTITION = ", 1 partition";
+
     private static final long READY_NANOS = 180_000_000_000L;
     private static final long LOOK_NANOS = 50_000_000L;
     private static final long STOP_SECONDS = 20;
@@ -60,6 +63,10 @@ abstract class Candidate {
     Candidate(String name, Protocol protocol) {
         this.name = name;
         this.protocol = protocol;
+    }
+
+    final boolean hasOnePartition() {
+        return shape().endsWith(ONE_PARTITION);
     }
 
     /** Called before the start. See {@link Delays}. */

@@ -54,6 +54,9 @@ final class ColdStart {
             Candidate.output(program, "prepare"); // the present build has an archive of classes, too
             builds.add(builds.get(0).of("old " + builds.size(), program));
         }
+        if (oldPrograms.isEmpty()) {
+            builds.add(Ringleader.withOnePartition(3));
+        }
     }
 
     /** @param seconds how long the warm rate is measured */

@@ -29,7 +29,8 @@ final class LatencySvg {
     private static final int BOTTOM = 350;
     private static final int LEGENDS_WIDTH = 620;
     private static final String INK = "#747c86";
-    private static final List<String> COLOURS = List.of("#2384d6", "#d9622b", "#1a9a74", "#b565b0", "#a88a12");
+    private static final List<String> COLOURS =
+            List.of("#2384d6", "#d9622b", "#1a9a74", "#b565b0", "#a88a12", "#808080");
     private static final String SOLID = "stroke-width='2.5'";
     private static final String DASHED = "stroke-width='1.3' stroke-dasharray='4 3'";
 

@@ -58,8 +58,11 @@ final class Pipelines extends SeparateTable {
                 NAME,
                 List.of(
                         ProxiedCluster.withProxies(1),
+                        ProxiedCluster.withProxies(1).withOnePartition(),
                         ProxiedCluster.withProxyOrderedByKey(),
                         new ZonedCluster("Ringleader, no proxy", Mode.INDEX, Ringleader.PROGRAM),
+                        new ZonedCluster(
+                                "Ringleader, no proxy" + Candidate.ONE_PARTITION, Mode.INDEX, Ringleader.PROGRAM),
                         Redis.valkey(true)),
                 turns);
         lines = LINES.stream().filter(line -> selected.contains(line.row())).toList();

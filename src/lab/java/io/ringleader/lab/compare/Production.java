@@ -75,6 +75,7 @@ final class Production {
         add("one node", new Ringleader(1), oldPrograms);
         add("3 nodes, local", Ringleader.withReadLeases(3), oldPrograms);
         add("3 nodes, index", new Ringleader(3), oldPrograms);
+        add("1 partition", Ringleader.withOnePartition(3), oldPrograms);
         List<String> names = setups.stream().map(Setup::name).toList();
         setups.removeIf(setup -> !isWanted.test(setup.name()) || !setup.system.isInstalled());
         if (setups.isEmpty()) {

@@ -41,6 +41,9 @@ final class ReadModes {
 
     static final List<Row> ROWS = List.of(GET, SET, LOCAL, HOLDER_DIES, LEADER_DIES, RATE);
 
+    private static final String INDEX_OF_ONE = Mode.INDEX.word() + Candidate.ONE_PARTITION;
+    private static final String LOCAL_OF_ONE = Mode.LOCAL.word() + Candidate.ONE_PARTITION;
+
     private static final long DELAY_NANOS = 1_000_000;
     private static final int MEMCACHED_PORT = 21_499;
     private static final int CLIENTS = 50;
@@ -88,7 +91,7 @@ final class ReadModes {
     private String table() {
         List<Table.Column> columns = new ArrayList<>();
         columns.add(new Table.Column("what", false, row -> row.title() + ", " + row.unit()));
-        for (String system : List.of(Mode.INDEX.word(), Mode.LOCAL.word(), "memcached")) {
+        for (String system : List.of(Mode.INDEX.word(), Mode.LOCAL.word(), INDEX_OF_ONE, LOCAL_OF_ONE, "memcached")) {
             columns.add(new Table.Column(system, true, row -> figures.cell(row, system)));
         }
         for (String other : List.of(Mode.INDEX.word(), "memcached")) {
@@ -100,8 +103,11 @@ final class ReadModes {
 
     private void measure(long delayNanos) throws IOException, InterruptedException, BenchException, ExecutionException {
         List<ZonedCluster> clusters = List.of(new ZonedCluster(Mode.INDEX), new ZonedCluster(Mode.LOCAL));
-        clusters.forEach(cluster -> cluster.delay(delayNanos, 0));
         List<Candidate> systems = new ArrayList<>(clusters);
+        // These clusters get no kill, because its two rows need partitions with different leaders.
+        systems.add(new ZonedCluster(INDEX_OF_ONE, Mode.INDEX, Ringleader.PROGRAM));
+        systems.add(new ZonedCluster(LOCAL_OF_ONE, Mode.LOCAL, Ringleader.PROGRAM));
+        systems.forEach(cluster -> cluster.delay(delayNanos, 0));
         systems.add(Memcached.atPort(MEMCACHED_PORT));
         systems.removeIf(system -> system.version() == null);
         try {
@@ -157,7 +163,7 @@ final class ReadModes {
                     measured(system, options(system, first, 1, 0)).sets().p50Nanos() / 1e3);
             readers.cancel(true);
         }
-        if (rows.contains(LOCAL) && system instanceof ZonedCluster cluster && system.name.equals(Mode.LOCAL.word())) {
+        if (rows.contains(LOCAL) && system instanceof ZonedCluster cluster && cluster.hasReadLeases()) {
             add(LOCAL, system, round, localPercent(cluster));
         }
     }

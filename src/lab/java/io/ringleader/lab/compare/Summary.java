@@ -43,6 +43,7 @@ final class Summary {
         Redis valkey = Redis.valkey(false);
         return List.of(
                 new Ringleader(3),
+                Ringleader.withOnePartition(3),
                 Ringleader.withReadLeases(3),
                 new Etcd(),
                 Redis.valkey(true),
@@ -77,7 +78,7 @@ final class Summary {
         String versions = versions(systems.stream()
                 .filter(system -> figures.has(Rows.SYNC, system.name))
                 .toList());
-        return "R=3 is three nodes with spread leaders, and 9:1 is nine gets to one set.\n`%s` measured this on %s,\nwith a disk that syncs in %s µs: %s.\n"
+        return "R=3 is three nodes, by default with 16 partitions, and 9:1 is nine gets to one set.\n`%s` measured this on %s,\nwith a disk that syncs in %s µs: %s.\n"
                 .formatted(command, machine, figures.median(Rows.SYNC, systems.get(0).name), versions);
     }
 

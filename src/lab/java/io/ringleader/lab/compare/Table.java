@@ -38,15 +38,24 @@ final class Table {
         return columns;
     }
 
-    /** Returns the figures of the systems, and how many times better the first system is than each other system. */
+    /**
+     * Returns the figures of the systems, and how many times better the first system is than each other system. A cluster with
+     * one partition is compared with the other systems in the same way.
+     */
     static String ofFirstBesideOthers(
             List<Row> rows, Function<Row, String> title, Figures figures, List<? extends Candidate> systems) {
         List<Column> columns = columnsOf(title, figures, systems);
-        for (Candidate other : systems.subList(1, systems.size())) {
-            columns.add(new Column(
-                    "times better than " + other.name,
-                    true,
-                    row -> figures.better(row, systems.get(0).name, other.name)));
+        List<? extends Candidate> others =
+                systems.stream().skip(1).filter(each -> !each.hasOnePartition()).toList();
+        for (Candidate own :
+                systems.stream().filter(each -> !others.contains(each)).toList()) {
+            String subject = own.hasOnePartition() ? own.name.substring(own.name.indexOf(',') + 2) + ": " : "";
+            for (Candidate other : others) {
+                columns.add(new Column(
+                        subject + "times better than " + other.name,
+                        true,
+                        row -> figures.better(row, own.name, other.name)));
+            }
         }
         return render(rows, columns);
     }

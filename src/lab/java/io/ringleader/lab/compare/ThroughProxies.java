@@ -83,6 +83,7 @@ final class ThroughProxies extends SeparateTable {
                 NAME,
                 List.of(
                         ProxiedCluster.withProxies(1),
+                        ProxiedCluster.withProxies(1).withOnePartition(),
                         new ZonedCluster("Ringleader, no proxy", Mode.INDEX, Ringleader.PROGRAM),
                         ProxiedCluster.withHaproxy(),
                         ProxiedCluster.withProxies(20),

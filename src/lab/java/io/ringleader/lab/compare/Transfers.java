@@ -96,6 +96,7 @@ final class Transfers {
             }
         }
         if (oldPrograms.isEmpty()) {
+            systems.add(ProxiedCluster.withProxyInEachZone().withOnePartition().withPartitionKeys());
             systems.add(new Etcd());
         }
     }
@@ -148,7 +149,7 @@ final class Transfers {
     private Result load(Candidate system, Traffic traffic, long seed, double forSeconds)
             throws IOException, InterruptedException {
         int accounts = traffic.accounts;
-        boolean counts = traffic.counts && system.equals(systems.get(0));
+        boolean counts = traffic.counts && (system.equals(systems.get(0)) || system.hasOnePartition());
         try {
             return new TransferLoad(
                             client -> connect(system, client, counts), traffic.keyPrefix, accounts, System::nanoTime)

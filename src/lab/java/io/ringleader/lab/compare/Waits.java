@@ -45,7 +45,10 @@ final class Waits {
     private record Warming(Traffic traffic, boolean isHeavy) {}
 
     private final Figures figures = new Figures();
-    private final List<Candidate> systems = new ArrayList<>(List.of(ProxiedCluster.withProxyInEachZone(), new Etcd()));
+    private final List<Candidate> systems = new ArrayList<>(List.of(
+            ProxiedCluster.withProxyInEachZone(),
+            ProxiedCluster.withProxyInEachZone().withOnePartition(),
+            new Etcd()));
     private final List<Row> rows;
     private final double seconds;
     private final Turns turns;

@@ -30,10 +30,15 @@ class ZonedCluster extends Candidate {
         this(reads.word(), reads, Ringleader.PROGRAM);
     }
 
+    /** @param name the cluster has one partition if this name ends with {@link #ONE_PARTITION} */
     ZonedCluster(String name, ReadPolicy.Mode reads, String program) {
         super(name, Protocol.MEMCACHED);
         this.reads = reads;
         this.program = program;
+    }
+
+    boolean hasReadLeases() {
+        return reads == ReadPolicy.Mode.LOCAL;
     }
 
     @Override
@@ -47,7 +52,13 @@ class ZonedCluster extends Candidate {
     }
 
     ClusterSetup newSetup() {
-        return new ClusterSetup(Ringleader.USUAL).with("cluster.reads", '"' + reads.word() + '"');
+        return new ClusterSetup(Ringleader.USUAL)
+                .with("cluster.reads", '"' + reads.word() + '"')
+                .with("cluster.partitions", partitions());
+    }
+
+    private int partitions() {
+        return hasOnePartition() ? 1 : ClusterConfig.DEFAULT_PARTITIONS;
     }
 
     /** A node without a zone is a zone of its own, so only proxies need the names. */
@@ -83,7 +94,7 @@ class ZonedCluster extends Candidate {
                 all += led;
                 most = Math.max(most, led);
             }
-            return all == ClusterConfig.DEFAULT_PARTITIONS && most <= all / NODES + 1;
+            return all == partitions() && most <= all / NODES + 1;
         });
     }
 

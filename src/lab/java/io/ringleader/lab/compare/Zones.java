@@ -88,6 +88,7 @@ final class Zones {
         }
         if (!comparesBuilds) {
             systems.add(0, ProxiedCluster.withProxyInEachZone());
+            systems.add(new ZonedCluster("Ringleader" + Candidate.ONE_PARTITION, Mode.INDEX, Ringleader.PROGRAM));
             systems.add(new ZonedCluster("Ringleader, " + Ringleader.LOCAL_READS, Mode.LOCAL, Ringleader.PROGRAM));
             systems.addAll(List.of(new Etcd(), Redis.valkey(true)));
         }

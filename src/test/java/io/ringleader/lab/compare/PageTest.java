@@ -128,6 +128,18 @@ class PageTest {
     }
 
     @Test
+    void bothLayoutsAreComparedWithTheOtherSystems() {
+        List<Candidate> systems = List.of(CLUSTER, Ringleader.withOnePartition(3), new Etcd());
+        figures.add(RATE, systems.get(0).name, 1, 2000);
+        figures.add(RATE, systems.get(1).name, 1, 3000);
+        figures.add(RATE, systems.get(2).name, 1, 1000);
+        assertThat(Table.ofFirstBesideOthers(List.of(RATE), Figures.Row::title, figures, systems)
+                        .replaceAll(" +", " "))
+                .contains("| etcd | times better than etcd | 1 partition: times better than etcd |\n")
+                .contains("| 2,000 | 3,000 | 1,000 | 2.00 | 3.00 |\n");
+    }
+
+    @Test
     void onlyBuildsOfTheSameClusterAreCompared() {
         figures.add(RATE, CLUSTER.name, 1, 1000);
         figures.add(RATE, "Ringleader R=1", 1, 2000);
