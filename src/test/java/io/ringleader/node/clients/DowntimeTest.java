@@ -423,6 +423,20 @@ class DowntimeTest {
                 .withNodes(replicas, Stream.of(1, 2, 3).map(cluster::member).toList());
     }
 
+    /** The leader stays, so its note from the time of three replicas is still current, but not synced. */
+    @Test
+    void aRebootCountsOnceAClusterHasShrunkToOneReplica() {
+        begin(3);
+        cluster.runMillis(5_000);
+        lock(600);
+        cluster.runMillis(NOTED_MILLIS);
+        cluster.apply(ringOfThreeNodes(1));
+        cluster.awaitPlacement();
+        cluster.runMillis(NOTED_MILLIS);
+        rebootAll(0);
+        assertThat(secondsLeft()).isBetween(525L, 540L);
+    }
+
     @Test
     void aSingleNodeThatHasBegunToGrowTrustsNoWallClock() {
         begin(1);
