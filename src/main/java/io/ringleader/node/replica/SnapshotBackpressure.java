@@ -8,7 +8,7 @@ import io.ringleader.store.item.UnreadPages;
  *
  * <p>The entries that the store has received already can overflow this room, for example if they append to many large values.
  * Then the store revokes the capture. During the next snapshot, the store gets only one entry after each piece. After each
- * further overflow, an entry waits for four times as many pieces. Otherwise the log could grow for ever.
+ * further overflow, an entry waits for four times as many pieces. Otherwise the log could grow without limit.
  */
 final class SnapshotBackpressure {
     private static final int OVERFLOWS_MAX = 15;
