@@ -181,9 +181,9 @@ sim-coverage: build ## Show which branches and marks of the product random seeds
 # Maven also succeeds if it skips the test, so the report decides.
 model-check: REPORT = target/surefire-reports/TEST-io.ringleader.lab.modelcheck.ModelCheckerTest.xml
 model-check: ## Visit all states of small clusters
-	record=$$(src/lab/bin/model-check-record.sh) && unset LARGE_WORLDS_ARE_CHECKED && rm -f $(REPORT) && \
+	sources=$$(src/lab/bin/model-check-sources.sh) && unset LARGE_WORLDS_ARE_CHECKED && rm -f $(REPORT) && \
 		$(MVN) "-DargLine=@src/lab/simulator.options -Xmx3g" -Dtest=ModelCheckerTest test && \
-		grep -q '<testsuite .* skipped="0"' $(REPORT) && touch "$$record"
+		grep -q '<testsuite .* skipped="0"' $(REPORT) && echo "$$sources" >src/lab/model-checked.txt
 
 mutants: test-classes ## Break the source in every way listed and show which test notices (ONLY=regex of names; TABLE=1: write the table of mutants and tests)
 	@$(LAB_WITH_TESTS).mutants.Trials --only=$(call typed,ONLY) $(if $(TABLE),--table) --seconds $(or $(SECONDS),0.5)

@@ -41,19 +41,11 @@ jobs:
         with:
           path: target/releases/*.jar
           key: releases-${{ hashFiles('src/test/resources/releases.txt', 'src/lab/bin/release-jar.sh') }}
-      # The key is new in each run, because GitHub never updates a cache.
-      - name: Cache the records of the model checker
-        if: matrix.part == 'large-worlds'
-        uses: actions/cache@v5
-        with:
-          path: ~/.cache/ringleader/model-check
-          key: model-check-${{ github.run_id }}
-          restore-keys: model-check-
       # Root must use the runner's Maven repository, because only that repository is cached. mvn.sh adds its own options.
       - name: Run .ci/run
         run: >
           sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository"
-          "XDG_CACHE_HOME=$HOME/.cache" .ci/run ${{ matrix.part }}
+          .ci/run ${{ matrix.part }}
       - name: Let the runner read the files of root
         if: always()
         run: sudo chown -R "$USER" .
