@@ -117,7 +117,7 @@ final class KeyListing {
     }
 
     /**
-     * Closes the connection if the client reads no piece of the current list for this long.
+     * Closes the connection if the client reads no piece of the current list for this long. A client that waits for a piece is not stuck.
      *
      * <p>The scheduled task identifies the list by its number, and does not refer to the {@link KeyListSource}. Suppose a backup
      * ends after a minute: the task stays in the loop for the rest of the hour, and would keep the items of the backup
@@ -128,7 +128,7 @@ final class KeyListing {
         long piecesThen = piecesTaken;
         loop.schedule(nanos, () -> {
             boolean goesOn = dump != null && lists == watched;
-            if (goesOn && piecesTaken == piecesThen) {
+            if (goesOn && piecesTaken == piecesThen && !pieceAsked) {
                 connection.close("it did not read the list that it had asked for");
             } else if (goesOn) {
                 giveUpIfStuck(nanos);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.mark.Marks;
 import io.ringleader.node.OneThreadCluster;
+import io.ringleader.node.RawClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -12,10 +13,10 @@ import org.junit.jupiter.api.Test;
 @Tag("check")
 class SnapshotWithoutRoomTest {
     private static final int KEYS = 20;
-    private static final int STALL_MILLIS = 2_000;
 
     private final OneThreadCluster cluster = OneThreadCluster.running(1, options -> options.partitions = 2);
 
+    private int stallMillis = 2_000;
     private boolean hasDropped;
     private long server;
 
@@ -42,7 +43,7 @@ class SnapshotWithoutRoomTest {
             public void reached(String place) {
                 if (place.equals("a replica drops its items to load a snapshot")) {
                     hasDropped = true;
-                    cluster.stallLoop(3, "snapshot", STALL_MILLIS);
+                    cluster.stallLoop(3, "snapshot", stallMillis);
                 }
             }
 
@@ -73,9 +74,12 @@ class SnapshotWithoutRoomTest {
     }
 
     @Test
-    void aListOfKeysWaitsForTheLoad() {
+    void aListOfKeysWaitsForALongLoad() {
+        stallMillis = 62_000;
         dropItems();
-        assertThat(cluster.askRaw(3, "lru_crawler metadump all\r\n", "END\r\n").lines())
+        RawClient client = new RawClient(cluster, 3, "lru_crawler metadump all\r\n");
+        cluster.runUntil(() -> client.text().endsWith("END\r\n"), 70_000, "the list ends");
+        assertThat(client.text().lines())
                 .filteredOn(line -> line.startsWith("key="))
                 .hasSize(KEYS + 1);
     }
@@ -112,7 +116,7 @@ class SnapshotWithoutRoomTest {
         dropItems();
         damageReceivedFile();
         cluster.mayFail(3);
-        cluster.runUntil(() -> !cluster.isUp(3), 2 * STALL_MILLIS, "node 3 stops");
+        cluster.runUntil(() -> !cluster.isUp(3), 2 * stallMillis, "node 3 stops");
         assertThat(cluster.start(3)).isTrue();
         requireSameReplicaWithAllItems();
     }
