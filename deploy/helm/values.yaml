@@ -1,7 +1,7 @@
 # docs/kubernetes.md explains how to install and change a cluster.
 
 nodes: 3 # 3 to 64. In three zones, only a multiple of three adds memory
-partitions: 16 # choose 64 if the cluster may grow beyond six nodes
+partitions: 16 # choose 1 if the cluster stays at three nodes, or 64 if it may grow beyond six
 allowOutage: false # lets you multiply the partitions, or switch settings.cluster.partition_keys on. Clients without a sidecar lose their connections
 order: connection # for nodes and sidecars. With "key", pipelines are faster, but keep only the order for each key; see docs/guarantees.md
 
@@ -28,7 +28,7 @@ resources: # of each node
   requests: { cpu: 1 }
   limits: { memory: 2Gi } # 2.5 times the size of the node's items
 storage: # to change it, see "Larger disks" in docs/kubernetes.md
-  size: 10Gi # 4 times the size of the node's items
+  size: 10Gi # 4 times the size of the node's items, or 5 times with one partition
   className: "" # by default, the default class
 
 usersSecret: "" # requires logins: the name of your Secret, whose key "users" has one user:password in each line
