@@ -7,10 +7,12 @@ import java.util.*;
 class Node implements Rules {
     final Election election;
     final Replication replication;
+    final Snapshots snapshots;
 
     Node(Server server) {
         election = new Election(server, this);
         replication = new Replication(server, this);
+        snapshots = new Snapshots(server, this);
     }
 
     @Override
@@ -37,6 +39,11 @@ class Node implements Rules {
     @Override
     public void onAppendReply(int from, AppendEntries request, AppendReply reply) {
         replication.onAppendReply(from, request, reply);
+    }
+
+    @Override
+    public AppendReply onSnapshot(AppendEntries request, Snapshot snapshot) {
+        return snapshots.onSnapshot(request, snapshot);
     }
 
     @Override

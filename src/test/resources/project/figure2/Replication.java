@@ -44,9 +44,19 @@ class Replication {
     }
 
     private void send(int peer) {
-        int prev = nextIndex.get(peer) - 1;
+        int prev = Math.max(nextIndex.get(peer) - 1, log.snapshot().index());
         List<Entry> entries = log.from(prev + 1);
-        server.send(peer, new AppendEntries(server.currentTerm, server.id(), prev, log.term(prev), entries, server.commitIndex));
+        var request = new AppendEntries(server.currentTerm, server.id(), prev, log.term(prev), entries, server.commitIndex);
+        if (nextIndex.get(peer) <= prev) {
+            server.send(peer, request, log.snapshot());
+        } else {
+            server.send(peer, request);
+        }
+    }
+
+    /** The entries of a snapshot are committed, so they match the log of every leader. */
+    boolean has(int index, int term) {
+        return index <= log.snapshot().index() || (index <= log.lastIndex() && log.term(index) == term);
     }
 
     AppendReply onAppendEntries(AppendEntries request) {
@@ -57,12 +67,12 @@ class Replication {
         server.role = Role.FOLLOWER;
         node.election.resetTimer();
         int index = request.prevLogIndex();
-        if (index > log.lastIndex() || log.term(index) != request.prevLogTerm()) {
+        if (!has(index, request.prevLogTerm())) {
             return new AppendReply(server.currentTerm, false);
         }
         for (Entry entry : request.entries()) {
             index++;
-            if (index <= log.lastIndex() && log.term(index) != entry.term()) {
+            if (index <= log.lastIndex() && !has(index, entry.term())) {
                 log.deleteFrom(index);
             }
             if (index > log.lastIndex()) {
@@ -92,7 +102,7 @@ class Replication {
     }
 
     private void commit() {
-        for (int n = server.commitIndex + 1; n <= log.lastIndex(); n++) {
+        for (int n = Math.max(server.commitIndex, log.snapshot().index()) + 1; n <= log.lastIndex(); n++) {
             if (node.election.isMajority(copies(n)) && log.term(n) == server.currentTerm) {
                 server.commitIndex = n;
             }

@@ -19,6 +19,7 @@ class Node implements Rules {
         this.server = server;
         majority = (server.peers().size() + 1) / 2 + 1;
         current = new Follower(false);
+        server.commitIndex = server.log.snapshot().index();
     }
 
     private abstract class Behaviour {
@@ -77,6 +78,12 @@ class Node implements Rules {
             server.save();
             match[server.id()] = server.log.lastIndex();
             for (int peer : server.peers()) {
+                Snapshot snapshot = server.log.snapshot();
+                if (next[peer] <= snapshot.index()) {
+                    server.send(peer, new AppendEntries(
+                            server.currentTerm, server.id(), snapshot.index(), snapshot.term(), List.of(), server.commitIndex), snapshot);
+                    next[peer] = snapshot.index() + 1;
+                }
                 List<Entry> batch = server.log.from(next[peer]).stream().limit(3).toList();
                 if (!batch.isEmpty() || ticks % 10 == 0) {
                     int prev = next[peer] - 1;
@@ -147,6 +154,20 @@ class Node implements Rules {
     }
 
     @Override
+    public AppendReply onSnapshot(AppendEntries request, Snapshot snapshot) {
+        Log log = server.log;
+        int index = snapshot.index();
+        if (isCurrent(request) && index > log.snapshot().index()) {
+            boolean matches = index <= log.lastIndex() && log.term(index) == snapshot.term();
+            List<Entry> later = matches ? log.from(index + 1) : List.of();
+            log.replaceBy(snapshot);
+            later.forEach(log::append);
+            server.commitIndex = Math.max(server.commitIndex, index);
+        }
+        return onAppendEntries(request);
+    }
+
+    @Override
     public AppendReply onAppendEntries(AppendEntries request) {
         if (!isCurrent(request)) {
             return new AppendReply(server.currentTerm, false);
@@ -157,14 +178,15 @@ class Node implements Rules {
         if (index > log.lastIndex()) {
             return new AppendReply(server.currentTerm, false, 0, log.lastIndex() + 1);
         }
-        if (log.term(index) != request.prevLogTerm()) {
-            while (log.term(index - 1) == log.term(index)) {
+        int first = log.snapshot().index();
+        if (index > first && log.term(index) != request.prevLogTerm()) {
+            while (index - 1 > first && log.term(index - 1) == log.term(index)) {
                 index--;
             }
             return new AppendReply(server.currentTerm, false, log.term(index), index);
         }
         for (Entry entry : request.entries()) {
-            if (++index > log.lastIndex() || log.term(index) != entry.term()) {
+            if (++index > log.lastIndex() || (index > first && log.term(index) != entry.term())) {
                 log.deleteFrom(index);
                 log.append(entry);
             }

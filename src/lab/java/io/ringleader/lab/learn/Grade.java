@@ -1,6 +1,8 @@
 package io.ringleader.lab.learn;
 
 import io.ringleader.http.Json;
+import io.ringleader.lab.movejudge.MoveJudge;
+import io.ringleader.lab.movejudge.MoveStage;
 import io.ringleader.lab.mutants.ChangedClasses;
 import io.ringleader.lab.mutants.MutantCompiler;
 import io.ringleader.lab.mutants.NamedTests;
@@ -77,9 +79,10 @@ final class Grade {
         boolean withProject = Files.isDirectory(folder.resolve(MakeProject.FOLDER))
                 || projectSources(folder).isPresent();
         Optional<Path> ringlet = ringletSources(folder);
+        Optional<Path> move = moveFolder(folder);
         boolean withDatabase = present.stream().anyMatch(exercise -> !exercise.isOfRaft());
         boolean withRaft =
-                present.stream().anyMatch(Exercise::isOfRaft) || !(withDatabase || withProject || ringlet.isPresent());
+                present.stream().anyMatch(Exercise::isOfRaft) || !(withDatabase || withProject || ringlet.isPresent() || move.isPresent());
 
         List<Result> results = new ArrayList<>();
         for (Exercise exercise : Exercise.all()) {
@@ -92,6 +95,9 @@ final class Grade {
         }
         if (ringlet.isPresent()) {
             results.addAll(gradeRinglet(ringlet.get(), work.resolve(MakeRinglet.FOLDER), limit.multipliedBy(10)));
+        }
+        if (move.isPresent()) {
+            results.addAll(gradeMove(move.get(), work.resolve(MakeMove.FOLDER), limit.multipliedBy(10)));
         }
         return new Points(
                 results.stream().mapToInt(Result::points).sum(),
@@ -121,6 +127,18 @@ final class Grade {
                 .filter(each -> Files.exists(each.resolve("Store.java")) && Files.exists(each.resolve("Sessions.java")))
                 .filter(each -> !Files.exists(each.resolve("Node.java")))
                 .findFirst();
+    }
+
+    /** A student's Raft or Ringlet may also have classes named Applier and Shards. */
+    private static Optional<Path> moveFolder(Path folder) {
+        return Stream.of(folder.resolve(MakeMove.FOLDER), folder)
+                .filter(each -> Stream.of("Applier", "Shards").allMatch(name -> hasClass(each, name)))
+                .filter(each -> Stream.of("Node", "Store").noneMatch(name -> hasClass(each, name)))
+                .findFirst();
+    }
+
+    private static boolean hasClass(Path project, String name) {
+        return Files.exists(project.resolve("src").resolve(name + ".java"));
     }
 
     private static Result grade(Exercise exercise, Path folder, Path classes, Duration limit)
@@ -178,7 +196,12 @@ final class Grade {
                 ? List.of("The folder does not have project/src/Node.java.")
                 : verdicts(
                         Judge.Grading.class, List.of(sources.get().toString()), Files.createDirectories(work), limit);
-        List<Integer> points = Stream.of(Stage.values()).map(Stage::points).toList();
+        // Folders of release 1.3.0 and earlier lack this draft, and keep their possible points.
+        boolean withSnapshots = sources.filter(each -> Files.exists(each.resolve("Snapshots.java"))).isPresent();
+        List<Integer> points = Stream.of(Stage.values())
+                .filter(stage -> withSnapshots || stage != Stage.SNAPSHOTS)
+                .map(Stage::points)
+                .toList();
         return stages(MakeProject.FOLDER, points, verdicts, limit);
     }
 
@@ -190,6 +213,18 @@ final class Grade {
         List<String> verdicts =
                 verdicts(RingletJudge.Grading.class, List.of(sources.toString(), given.toString()), work, limit);
         return stages(MakeRinglet.FOLDER, RingletJudge.points(), verdicts, limit);
+    }
+
+    /** Takes only the folders "src" of the three projects from the student. */
+    private static List<Result> gradeMove(Path folder, Path work, Duration limit)
+            throws IOException, InterruptedException {
+        Path ringletGiven = work.resolve("given");
+        MakeRinglet.writeGiven(ringletGiven);
+        List<String> arguments = Stream.of(folder, MakeMove.COURSE.resolve("given"), ringletGiven)
+                .map(Path::toString)
+                .toList();
+        List<Integer> points = Stream.of(MoveStage.values()).map(MoveStage::points).toList();
+        return stages(MakeMove.FOLDER, points, verdicts(MoveJudge.Grading.class, arguments, work, limit), limit);
     }
 
     /** @param verdicts a line for each stage that has passed, and then the lines of the first mistake */

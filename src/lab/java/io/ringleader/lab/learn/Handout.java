@@ -52,6 +52,7 @@ final class Handout {
         }
         MakeProject.write(directory.resolve(MakeProject.FOLDER), classes.resolve(MakeProject.FOLDER));
         MakeRinglet.write(directory.resolve(MakeRinglet.FOLDER), classes.resolve(MakeRinglet.FOLDER));
+        MakeMove.write(directory.resolve(MakeMove.FOLDER), classes.resolve(MakeMove.FOLDER));
         Files.writeString(directory.resolve("README.md"), readme(folders));
     }
 
@@ -110,8 +111,9 @@ final class Handout {
                 In each folder, change only the class that has the name of the folder. An exercise gives its points if all
                 its tests pass.
 
-                Two folders are different, and each has its own README.md. In `project`, you write a whole Raft from empty
-                classes. In `ringlet`, you build a sharded database for real clients.
+                Three folders are different. They need only the JDK, and each has its own README.md. In `project`, you write
+                a whole Raft from empty classes. In `ringlet`, you build a sharded database for real clients. In `move`, you
+                move partitions between groups, and finally run your database on your Raft.
 
                 | folder | exercise | paper | points |
                 | --- | --- | --- | --- |

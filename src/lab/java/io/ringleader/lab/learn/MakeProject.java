@@ -15,27 +15,39 @@ import java.util.stream.Stream;
 final class MakeProject {
     static final String FOLDER = "project";
 
+    /** The arguments for the tool "jar" that add the viewer of pictures. */
+    static final List<String> VIEWER = List.of(
+            "-C", "src/lab/resources", "io/ringleader/lab/trace", "-C", "src/main/resources", "io/ringleader/page");
+
+    /** Writes the folder of a project. */
+    interface Maker {
+        void write(Path directory, Path classes) throws IOException;
+    }
+
     private MakeProject() {}
 
     public static void main(String[] arguments) throws IOException {
-        Path directory = Path.of("exercise", FOLDER);
+        begin(FOLDER, "your Raft", MakeProject::write);
+    }
+
+    /** Makes the folder of a project unless it exists, and tells the student how to begin. */
+    static void begin(String folder, String work, Maker maker) throws IOException {
+        Path directory = Path.of("exercise", folder);
         if (Files.exists(directory)) {
             System.out.println("The folder " + directory + " exists already, so nothing in it was changed.");
         } else {
-            write(directory, Files.createTempDirectory(Path.of("target"), FOLDER));
+            maker.write(directory, Files.createTempDirectory(Path.of("target"), folder));
         }
-        System.out.println("Read " + directory.resolve("README.md") + ", and write your Raft in "
+        System.out.println("Read " + directory.resolve("README.md") + ", and write " + work + " in "
                 + directory.resolve("src") + ". To judge stage 1:");
         System.out.println("  cd " + directory + " && java -jar judge.jar 1");
     }
 
     /** @param classes a new or empty directory for the classes of the judge */
     static void write(Path directory, Path classes) throws IOException {
-        List<String> pages = List.of(
-                "-C", "src/lab/resources", "io/ringleader/lab/trace", "-C", "src/main/resources", "io/ringleader/page");
-        writeJudge("io.ringleader.lab.project.Judge", List.of(), pages, directory, classes);
+        writeJudge("io.ringleader.lab.project.Judge", List.of(), VIEWER, directory, classes);
         Path sources = Files.createDirectories(directory.resolve("src"));
-        for (String name : List.of("Node.java", "Election.java", "Replication.java")) {
+        for (String name : List.of("Node.java", "Election.java", "Replication.java", "Snapshots.java")) {
             Files.copy(Path.of("src/lab/course/project", name), sources.resolve(name));
         }
         Files.copy(Path.of("docs/project.md"), directory.resolve("README.md"));

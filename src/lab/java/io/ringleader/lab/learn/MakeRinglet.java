@@ -25,15 +25,7 @@ final class MakeRinglet {
     private MakeRinglet() {}
 
     public static void main(String[] arguments) throws IOException {
-        Path directory = Path.of("exercise", FOLDER);
-        if (Files.exists(directory)) {
-            System.out.println("The folder " + directory + " exists already, so nothing in it was changed.");
-        } else {
-            write(directory, Files.createTempDirectory(Path.of("target"), FOLDER));
-        }
-        System.out.println("Read " + directory.resolve("README.md") + ", and write your database in "
-                + directory.resolve("src") + ". To judge stage 1:");
-        System.out.println("  cd " + directory + " && java -jar judge.jar 1");
+        MakeProject.begin(FOLDER, "your database", MakeRinglet::write);
     }
 
     /** @param classes a new or empty directory for the classes of the judge */
@@ -83,7 +75,7 @@ final class MakeRinglet {
         }
     }
 
-    private static Map<String, String> read(Path folder) throws IOException {
+    static Map<String, String> read(Path folder) throws IOException {
         Map<String, String> sources = new TreeMap<>();
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file :

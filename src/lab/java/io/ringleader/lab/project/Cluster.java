@@ -35,11 +35,10 @@ final class Cluster {
     /** The message that a server is handling now. */
     private Optional<Packet> received = Optional.empty();
 
-    Cluster(Solution solution, Stage stage, long seed, SplittableRandom random) {
+    Cluster(Solution solution, Stage stage, long seed, int size, SplittableRandom random) {
         this.solution = solution;
         this.stage = stage;
         this.random = random;
-        int size = 3 + Math.floorMod(seed - 1, 3);
         ids = IntStream.rangeClosed(1, size).boxed().toList();
         recording = new Recording(stage, seed, size, this::now);
         network = new Network(size, random.split(), recording);
@@ -90,6 +89,31 @@ final class Cluster {
         return command;
     }
 
+    /** Replaces the entries up to a committed index by a snapshot, and saves. Does nothing if the server is down. */
+    void compact(int id, int index, String state) {
+        Server server = servers[id];
+        if (server != null && index > server.log.snapshot().index()) {
+            run(id, () -> {
+                server.log.compact(index, state);
+                server.save();
+            });
+        }
+    }
+
+    /**
+     * Sends a leader's snapshot to a server that may not need it, as another design of a leader could. Most leaders do so
+     * too rarely for a test.
+     */
+    void offerSnapshot(int from, int to) {
+        Snapshot snapshot = states[from].snapshot();
+        if (from != to && states[from].isLeader() && snapshot.index() > 0) {
+            var request = new AppendEntries(
+                    states[from].term(), from, snapshot.index(), snapshot.term(), List.of(), snapshot.index());
+            recording.note(from, "the judge sends its snapshot to " + to);
+            network.send(new Packet(from, to, request, request, null, Optional.of(snapshot)), now);
+        }
+    }
+
     /** All servers tick at the same moment, so only random timeouts can end a split vote. */
     void passMillisecond() {
         now++;
@@ -113,6 +137,9 @@ final class Cluster {
         received = Optional.of(packet);
         if (packet.message() instanceof RequestVote request) {
             reply(packet, call(id, () -> rules[id].onRequestVote(request)));
+        } else if (packet.snapshot().isPresent()) {
+            Snapshot snapshot = packet.snapshot().get();
+            reply(packet, call(id, () -> rules[id].onSnapshot((AppendEntries) packet.message(), snapshot)));
         } else if (packet.message() instanceof AppendEntries request) {
             reply(packet, call(id, () -> rules[id].onAppendEntries(request)));
         } else if (packet.message() instanceof VoteReply reply) {
@@ -125,7 +152,9 @@ final class Cluster {
 
     private void reply(Packet packet, Message reply) {
         if (reply != null) {
-            network.send(packet.reply(reply), now);
+            if (packet.caller() != null) {
+                network.send(packet.reply(reply), now);
+            }
             Safety.checkReply(packet.to(), states[packet.to()], packet.from(), packet.request(), reply);
         }
     }
@@ -164,7 +193,7 @@ final class Cluster {
             safety.checkStep(id, before, after, received);
         }
         for (Server.Outgoing each : server.outgoing) {
-            network.send(new Packet(id, each.to(), each.request(), each.request(), server), now);
+            network.send(new Packet(id, each.to(), each.request(), each.request(), server, each.snapshot()), now);
         }
         server.outgoing.clear();
         return result;

@@ -15,19 +15,20 @@ public final class Judge {
     /** The verdict for a stage that has passed. */
     public static final String PASSED = "passed";
 
-    static final int SEEDS = 300;
+    public static final int SEEDS = 300;
+
     private static final Duration RUN_LIMIT = Duration.ofSeconds(5);
     private static final Path SOURCES = Path.of("src");
     private static final Path PICTURE = Path.of("run.html");
     private static final String USAGE = """
             Run one of these commands in the folder of the project, which contains src and judge.jar:
-              java -jar judge.jar STAGE         judges all stages up to STAGE, which is 1, 2 or 3
+              java -jar judge.jar STAGE         judges all stages up to STAGE, which is 1, 2, 3 or 4
               java -jar judge.jar STAGE SEED    repeats the run with the number SEED, and draws it""";
 
     private Judge() {}
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        if (!String.join("\n", arguments).matches("[123](\n\\d{1,18})?") || !Files.isDirectory(SOURCES)) {
+        if (!String.join("\n", arguments).matches("[1-4](\n\\d{1,18})?") || !Files.isDirectory(SOURCES)) {
             System.err.println(USAGE);
             System.exit(2);
         }
@@ -65,6 +66,19 @@ public final class Judge {
             throw new Mistake(report);
         }
         System.out.println(report);
+    }
+
+    /**
+     * Judges only the last stage, which has the faults of all stages, and draws no picture.
+     *
+     * @throws Mistake with the report for the student
+     */
+    public static void requireLastStage(Solution solution, int seeds) throws InterruptedException {
+        Outcome outcome = runUntilMistake(solution, Stage.SNAPSHOTS, seeds);
+        if (outcome.mistake().isPresent()) {
+            throw new Mistake(verdict(Stage.SNAPSHOTS, outcome) + "\nFor its picture, run in the folder of your Raft:"
+                    + " java -jar judge.jar " + Stage.SNAPSHOTS.number() + " " + outcome.seed());
+        }
     }
 
     /** Returns the first run that fails, or otherwise the last run. */

@@ -54,8 +54,8 @@ final class Recording {
                 PARTITION,
                 disk.term(),
                 disk.votedFor(),
-                0,
-                0,
+                disk.snapshot().index(),
+                disk.snapshot().term(),
                 disk.log().size()));
     }
 
@@ -93,7 +93,13 @@ final class Recording {
         if (first <= before.log().size()) {
             add(new TraceEvent.Truncated(nanos(), id, PARTITION, first));
         }
-        for (int index = first; index <= after.log().size(); index++) {
+        Snapshot snapshot = after.snapshot();
+        if (snapshot.index() >= first) {
+            add(new TraceEvent.SnapshotInstalled(nanos(), id, PARTITION, snapshot.index(), snapshot.term()));
+        } else if (snapshot.index() > before.snapshot().index()) {
+            add(new TraceEvent.SnapshotTaken(nanos(), id, PARTITION, snapshot.index(), snapshot.term()));
+        }
+        for (int index = Math.max(first, snapshot.index() + 1); index <= after.log().size(); index++) {
             add(new TraceEvent.Appended(
                     nanos(),
                     id,
@@ -107,21 +113,17 @@ final class Recording {
     void sent(long number, Packet packet) {
         int term = packet.message().term();
         String summary = "t" + term + " " + details(packet.message());
-        add(new TraceEvent.Sent(nanos(), number, PARTITION, packet.from(), packet.to(), kind(packet), term, summary));
+        add(new TraceEvent.Sent(nanos(), number, PARTITION, packet.from(), packet.to(), packet.kind(), term, summary));
     }
 
     void delivered(long number, Packet packet) {
         int term = packet.message().term();
-        add(new TraceEvent.Delivered(nanos(), number, PARTITION, packet.from(), packet.to(), kind(packet), term));
+        add(new TraceEvent.Delivered(nanos(), number, PARTITION, packet.from(), packet.to(), packet.kind(), term));
     }
 
     void dropped(long number, Packet packet, String reason) {
         int term = packet.message().term();
-        add(new TraceEvent.Dropped(nanos(), number, PARTITION, packet.from(), packet.to(), kind(packet), term, reason));
-    }
-
-    private static String kind(Packet packet) {
-        return packet.message().getClass().getSimpleName();
+        add(new TraceEvent.Dropped(nanos(), number, PARTITION, packet.from(), packet.to(), packet.kind(), term, reason));
     }
 
     private static String details(Message message) {

@@ -18,6 +18,11 @@ public interface Rules {
     /** Server {@code from} has answered a request of this server. */
     void onAppendReply(int from, AppendEntries request, AppendReply reply);
 
+    /** From stage 4 on. The request continues the snapshot. The reply reaches the leader's {@link #onAppendReply}. */
+    default AppendReply onSnapshot(AppendEntries request, Snapshot snapshot) {
+        throw new UnsupportedOperationException("Write onSnapshot in Node.");
+    }
+
     /** A client has sent a command. Called only on a leader. */
     void onCommand(String command);
 

@@ -68,6 +68,16 @@ final class Safety {
                             + " without an election. A leader that sees a higher term becomes a follower (§5.1).");
         }
         int kept = after.commonIndex(before.log());
+        if (received.flatMap(Packet::snapshot).isPresent()
+                && kept == after.log().size()
+                && kept < before.log().size()) {
+            throw mistake(
+                    id,
+                    "gets a snapshot up to " + received.get().snapshot().orElseThrow().index()
+                            + ", and discards its entries after " + kept
+                            + ", although none conflicts. It may have confirmed them. Keep a log that already has the"
+                            + " snapshot's last entry, or a later snapshot (Figure 13).");
+        }
         if (kept < before.commitIndex()) {
             throw mistake(
                     id,
@@ -105,7 +115,7 @@ final class Safety {
     }
 
     private static String describe(Packet received) {
-        return " It has just received the " + received.message().getClass().getSimpleName() + " of term "
+        return " It has just received the " + received.kind() + " of term "
                 + received.message().term() + " from server " + received.from() + ".";
     }
 

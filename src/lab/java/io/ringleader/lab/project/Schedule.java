@@ -25,7 +25,7 @@ final class Schedule {
         this.stage = stage;
         this.seed = seed;
         random = new SplittableRandom(seed);
-        cluster = new Cluster(solution, stage, seed, random.split());
+        cluster = new Cluster(solution, stage, seed, 3 + Math.floorMod(seed - 1, 3), random.split());
     }
 
     Outcome run() {
@@ -85,7 +85,19 @@ final class Schedule {
                 if (oneIn(300)) {
                     cluster.start(id);
                 }
+                if (stage.hasSnapshots()) {
+                    drawSnapshots(id);
+                }
             }
+        }
+    }
+
+    private void drawSnapshots(int id) {
+        if (oneIn(300)) {
+            cluster.compact(id, cluster.state(id).commitIndex(), "");
+        }
+        if (oneIn(100)) {
+            cluster.ids.forEach(leader -> cluster.offerSnapshot(leader, id));
         }
     }
 

@@ -5,6 +5,7 @@ import io.ringleader.raft.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.LongSupplier;
 
@@ -22,7 +23,7 @@ public final class Server {
     public final Log log;
     public int commitIndex;
 
-    record Outgoing(int to, Request request) {}
+    record Outgoing(int to, Request request, Optional<Snapshot> snapshot) {}
 
     final List<Outgoing> outgoing = new ArrayList<>();
     final List<String> notes = new ArrayList<>();
@@ -41,7 +42,7 @@ public final class Server {
         this.random = random;
         currentTerm = disk.term();
         votedFor = disk.votedFor();
-        log = new Log(disk.log());
+        log = new Log(disk.log(), disk.snapshot());
     }
 
     public int id() {
@@ -65,6 +66,20 @@ public final class Server {
 
     /** Sends the request when the current call has returned. */
     public void send(int to, Request request) {
+        enqueue(to, request, Optional.empty());
+    }
+
+    /** Sends a snapshot, together with the request that continues it. */
+    public void send(int to, Rules.AppendEntries request, Snapshot snapshot) {
+        if (request.prevLogIndex() != snapshot.index() || request.prevLogTerm() != snapshot.term()) {
+            throw new IllegalArgumentException("The snapshot ends with entry " + snapshot.index() + "@"
+                    + snapshot.term() + ", but prevLogIndex and prevLogTerm of its request name entry "
+                    + request.prevLogIndex() + "@" + request.prevLogTerm());
+        }
+        enqueue(to, request, Optional.of(snapshot));
+    }
+
+    private void enqueue(int to, Request request, Optional<Snapshot> snapshot) {
         if (!peers.contains(to)) {
             throw new IllegalArgumentException("The receiver is " + to + ", but must be one of the peers " + peers);
         }
@@ -72,10 +87,10 @@ public final class Server {
             throw new IllegalStateException(
                     "One call has sent " + MAX_REQUESTS_PER_CALL + " requests. Look for an endless loop");
         }
-        outgoing.add(new Outgoing(to, Objects.requireNonNull(request, "send needs a request")));
+        outgoing.add(new Outgoing(to, Objects.requireNonNull(request, "send needs a request"), snapshot));
     }
 
-    /** Writes {@link #currentTerm}, {@link #votedFor} and the log to the disk. */
+    /** Writes {@link #currentTerm}, {@link #votedFor} and the log with its snapshot to the disk. */
     public void save() {
         disk = memory();
     }
@@ -92,6 +107,6 @@ public final class Server {
     }
 
     private State.Persistent memory() {
-        return new State.Persistent(currentTerm, votedFor, log.entries());
+        return new State.Persistent(currentTerm, votedFor, log.entries(), log.snapshot());
     }
 }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The compiled Raft of a student. */
-final class Solution {
+public final class Solution {
     private final Constructor<? extends Rules> constructor;
 
     private Solution(Constructor<? extends Rules> constructor) {
@@ -20,11 +20,11 @@ final class Solution {
      * @param classes a directory for the class files. Class files of an earlier compilation are deleted
      * @throws Mistake if the files do not compile, or lack the class {@code Node}
      */
-    static Solution compile(Path folder, Path classes) throws IOException {
+    public static Solution compile(Path folder, Path classes) throws IOException {
         if (!Files.isRegularFile(folder.resolve("Node.java"))) {
             throw new Mistake("The file " + folder.resolve("Node.java") + " is missing.");
         }
-        ClassLoader loader = StudentCode.compile(List.of(folder), classes);
+        ClassLoader loader = StudentCode.compile(List.of(folder), List.of(), classes);
         try {
             var constructor = loader.loadClass("Node").asSubclass(Rules.class).getDeclaredConstructor(Server.class);
             constructor.setAccessible(true);

@@ -4,7 +4,8 @@ package io.ringleader.lab.project;
 public enum Stage {
     ELECTIONS("elections", 15),
     REPLICATION("replication", 25),
-    CRASHES("crashes and late messages", 20);
+    CRASHES("crashes and late messages", 20),
+    SNAPSHOTS("snapshots", 15);
 
     private final String title;
     private final int points;
@@ -35,6 +36,10 @@ public enum Stage {
     }
 
     boolean hasCrashes() {
-        return this == CRASHES;
+        return compareTo(CRASHES) >= 0;
+    }
+
+    boolean hasSnapshots() {
+        return this == SNAPSHOTS;
     }
 }

@@ -11,10 +11,10 @@ import java.util.List;
  *     lower the index, which does no harm
  */
 record State(Role role, Persistent memory, Persistent disk, int commitIndex) {
-    static final State EMPTY = restarted(new Persistent(0, Server.NOBODY, List.of()));
+    static final State EMPTY = restarted(new Persistent(0, Server.NOBODY, List.of(), Snapshot.NONE));
 
-    /** The persistent state of Figure 2. */
-    record Persistent(int term, int votedFor, List<Entry> log) {}
+    /** The persistent state of Figure 2. The log includes the entries of the snapshot. */
+    record Persistent(int term, int votedFor, List<Entry> log, Snapshot snapshot) {}
 
     static State restarted(Persistent disk) {
         return new State(Role.FOLLOWER, disk, disk, 0);
@@ -26,6 +26,10 @@ record State(Role role, Persistent memory, Persistent disk, int commitIndex) {
 
     List<Entry> log() {
         return memory.log();
+    }
+
+    Snapshot snapshot() {
+        return memory.snapshot();
     }
 
     boolean isLeader() {

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringleader.lab.mutants.MutantCompiler;
 import io.ringleader.lab.mutants.SourceText;
+import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -17,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** Compiles and loads the code of a student, for the judges of both projects. */
+/** Compiles and loads the code of a student, for the judges of all projects. */
 public final class StudentCode {
     private static final String LOADER = "student";
 
@@ -26,24 +29,31 @@ public final class StudentCode {
     /**
      * Compiles all Java files below some folders.
      *
+     * @param jars libraries that the code needs beside the judge
      * @param classes a directory for the class files. Class files of an earlier compilation are deleted
      * @throws Mistake if the files do not compile
      */
-    public static ClassLoader compile(List<Path> folders, Path classes) throws IOException {
+    public static ClassLoader compile(List<Path> folders, List<Path> jars, Path classes) throws IOException {
         if (ToolProvider.getSystemJavaCompiler() == null) {
             throw new Mistake("This Java has no compiler. Install a JDK, 25 or newer.");
         }
         for (Path old : files(Files.createDirectories(classes), ".class")) {
             Files.delete(old);
         }
+        String classPath = Stream.concat(Stream.of(judge()), jars.stream())
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
         try {
-            new MutantCompiler(judge().toString()).compile("Your code", sources(folders), classes);
+            new MutantCompiler(classPath).compile("Your code", sources(folders), classes);
         } catch (IllegalStateException e) {
             throw new Mistake(
                     e.getMessage().replaceAll("(?m)^/(?=\\S+\\.java:)", "").strip());
         }
-        ClassLoader loader =
-                new URLClassLoader(LOADER, new URL[] {classes.toUri().toURL()}, StudentCode.class.getClassLoader());
+        List<URL> urls = new ArrayList<>(List.of(classes.toUri().toURL()));
+        for (Path jar : jars) {
+            urls.add(jar.toUri().toURL());
+        }
+        ClassLoader loader = new URLClassLoader(LOADER, urls.toArray(URL[]::new), StudentCode.class.getClassLoader());
         loader.setDefaultAssertionStatus(true);
         return loader;
     }
@@ -75,6 +85,25 @@ public final class StudentCode {
                     .filter(file -> !file.getFileName().toString().startsWith("."))
                     .sorted()
                     .toList();
+        }
+    }
+
+    /** Runs the code of a student many times. */
+    public interface Search<T> {
+        T run() throws InterruptedException;
+    }
+
+    /** Drops all that the student's code prints meanwhile. */
+    public static <T> T silently(Search<T> search) throws InterruptedException {
+        PrintStream out = System.out;
+        PrintStream err = System.err;
+        try (PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream())) {
+            System.setOut(nowhere);
+            System.setErr(nowhere);
+            return search.run();
+        } finally {
+            System.setOut(out);
+            System.setErr(err);
         }
     }
 

@@ -11,7 +11,9 @@ import java.util.function.Function;
 
 /** Runs each run of a judge in a thread of its own, because the code of a student may never return. */
 public final class Watchdog {
-    static final String ENDLESS = "Your code does not return";
+    /** The first words of the sentence about an endless loop. */
+    public static final String ENDLESS = "Your code does not return";
+
     private static final long POLL_NANOS = 50_000_000;
 
     private Watchdog() {}

@@ -19,7 +19,8 @@ public record Call(
         OPEN_SESSION
     }
 
-    static Call of(Verb verb, String key) {
+    /** An INCR adds 1. */
+    public static Call of(Verb verb, String key) {
         return new Call(0, 0, verb, key, 0, verb == Verb.INCR ? 1 : 0, 0, "");
     }
 

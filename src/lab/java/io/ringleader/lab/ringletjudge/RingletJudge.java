@@ -41,7 +41,7 @@ public final class RingletJudge {
     public RingletJudge(Path sources, Path given, Path work) throws IOException {
         this.work = work;
         texts = StudentCode.sources(List.of(sources, given));
-        ClassLoader loader = StudentCode.compile(List.of(sources, given), classes());
+        ClassLoader loader = StudentCode.compile(List.of(sources, given), List.of(), classes());
         try {
             parts = loader.loadClass("JudgedParts")
                     .asSubclass(Parts.class)

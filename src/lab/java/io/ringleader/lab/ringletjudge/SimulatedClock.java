@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /** Time passes only in {@link #pass}. Tasks that are due together run in the order in which they were added. */
-final class SimulatedClock implements Parts.Clock {
+public final class SimulatedClock implements Parts.Clock {
     private record Task(long dueMillis, long order, Runnable work, CompletableFuture<Void> handle) {}
 
     private final Queue<Task> tasks =
@@ -16,7 +16,7 @@ final class SimulatedClock implements Parts.Clock {
     private long nowMillis;
     private long added;
 
-    long nowMillis() {
+    public long nowMillis() {
         return nowMillis;
     }
 
@@ -33,7 +33,7 @@ final class SimulatedClock implements Parts.Clock {
     }
 
     /** @param afterEachTask may throw, and so end the run */
-    void pass(long millis, Runnable afterEachTask) {
+    public void pass(long millis, Runnable afterEachTask) {
         long endMillis = nowMillis + millis;
         while (!tasks.isEmpty() && tasks.peek().dueMillis() <= endMillis) {
             Task task = tasks.remove();

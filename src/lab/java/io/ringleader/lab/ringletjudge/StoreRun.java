@@ -5,6 +5,7 @@ import static io.ringleader.lab.ringletjudge.Trial.oneOf;
 import io.ringleader.driver.StateMachine;
 import io.ringleader.driver.StateMachineCheck;
 import io.ringleader.lab.project.Mistake;
+import io.ringleader.lab.project.StudentCode;
 import io.ringleader.lab.project.Watchdog;
 import io.ringleader.lab.ringletjudge.Call.Verb;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class StoreRun {
             trial(parts, "with " + values, random -> step(random, isOdd, false));
             trial(parts, "with " + values + " and snapshots", random -> step(random, isOdd, true));
         }
-        Optional<String> failure = Trial.silently(
+        Optional<String> failure = StudentCode.silently(
                 () -> Watchdog.run(() -> checkStateMachine(parts), Trial.RUN_LIMIT.multipliedBy(12), Optional::of));
         if (failure.isPresent()) {
             throw new Mistake("in the library's StateMachineCheck, which compares two replicas.\n" + failure.get()

@@ -3,8 +3,6 @@ package io.ringleader.lab.ringletjudge;
 import io.ringleader.lab.project.Mistake;
 import io.ringleader.lab.project.StudentCode;
 import io.ringleader.lab.project.Watchdog;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +40,7 @@ record Trial<R>(String faults, Function<Story, R> start, Function<Random, Consum
 
     /** What the student's code prints appears only for the short run of a failure. */
     void judge() throws InterruptedException {
-        Optional<Found<R>> found = silently(this::search);
+        Optional<Found<R>> found = StudentCode.silently(this::search);
         if (found.isEmpty()) {
             return;
         }
@@ -53,24 +51,6 @@ record Trial<R>(String faults, Function<Story, R> start, Function<Random, Consum
                 + (repeats
                         ? ""
                         : "\nThis run does not repeat. Use no real clock, thread, random number or static field."));
-    }
-
-    interface Search<T> {
-        T run() throws InterruptedException;
-    }
-
-    /** Drops all that the student's code prints meanwhile. */
-    static <T> T silently(Search<T> search) throws InterruptedException {
-        PrintStream out = System.out;
-        PrintStream err = System.err;
-        try (PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream())) {
-            System.setOut(nowhere);
-            System.setErr(nowhere);
-            return search.run();
-        } finally {
-            System.setOut(out);
-            System.setErr(err);
-        }
     }
 
     private Optional<Found<R>> search() throws InterruptedException {

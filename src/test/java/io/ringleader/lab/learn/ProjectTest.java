@@ -50,10 +50,13 @@ class ProjectTest {
     }
 
     @Test
-    void onlyTheStagesBeforeTheFirstMistakeGivePoints(@TempDir Path student, @TempDir Path work)
+    void aFolderFromBeforeStage4GetsPointsForTheStagesBeforeItsFirstMistake(@TempDir Path student, @TempDir Path work)
             throws IOException, InterruptedException {
         Path sources = Files.createDirectories(student.resolve("project/src"));
-        Files.copy(project.resolve("src/Node.java"), sources.resolve("Node.java"));
+        String withoutSnapshots = Files.readString(project.resolve("src/Node.java"))
+                .replaceFirst("(?s)@Override\\s+public AppendReply onSnapshot.*?}", "")
+                .replaceAll(".*Snapshots.*", "");
+        Files.writeString(sources.resolve("Node.java"), withoutSnapshots);
         for (String name : List.of("Election.java", "Replication.java")) {
             String right = Files.readString(Path.of("src/test/resources/project/figure2", name));
             Files.writeString(sources.resolve(name), right.replace("log.term(n) == server.currentTerm", "true"));
@@ -67,10 +70,18 @@ class ProjectTest {
     }
 
     @Test
-    void aRaftWithClassesNamedStoreAndSessionsIsNotGradedAsRinglet(@TempDir Path student, @TempDir Path work)
+    void aFolderWithTheDraftOfSnapshotsCanGetPointsForStage4(@TempDir Path work)
+            throws IOException, InterruptedException {
+        assertThat(Grade.of(project, work, Duration.ofMinutes(1)).exercises())
+                .extracting(Grade.Result::possible)
+                .containsExactly(15, 25, 20, 15);
+    }
+
+    @Test
+    void aRaftWithTheClassNamesOfOtherProjectsIsGradedOnlyAsARaft(@TempDir Path student, @TempDir Path work)
             throws IOException, InterruptedException {
         Path sources = Files.createDirectories(student.resolve("src"));
-        for (String name : List.of("Node", "Store", "Sessions")) {
+        for (String name : List.of("Node", "Store", "Sessions", "Applier", "Shards")) {
             Files.writeString(sources.resolve(name + ".java"), "class " + name + " {}");
         }
 

@@ -3,6 +3,7 @@ package io.ringleader.lab.project;
 import static io.ringleader.lab.project.Stage.CRASHES;
 import static io.ringleader.lab.project.Stage.ELECTIONS;
 import static io.ringleader.lab.project.Stage.REPLICATION;
+import static io.ringleader.lab.project.Stage.SNAPSHOTS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,6 +32,7 @@ class JudgeTest {
     private static final String TIMEOUT = "150 + server.random().nextInt(150)";
     private static final String ENTRIES = "log.from(prev + 1)";
     private static final String ONE_ENTRY = ENTRIES + ".stream().limit(1).toList()";
+    private static final String LACKS_SNAPSHOT = "!node.replication.has(snapshot.index(), snapshot.term())";
 
     @TempDir
     Path directory;
@@ -79,8 +81,8 @@ class JudgeTest {
                         "no check of prevLogTerm",
                         REPLICATION,
                         "match",
-                        "|| log.term(index) != request.prevLogTerm()",
-                        ""),
+                        "!has(index, request.prevLogTerm())",
+                        "index > log.lastIndex()"),
                 new Wrong(
                         "the leader never goes back",
                         REPLICATION,
@@ -104,7 +106,7 @@ class JudgeTest {
                                 "leaderCommit(), log.lastIndex())",
                                 "from, request.prevLogIndex());",
                                 "from, 1);")),
-                new Wrong("a late request truncates", CRASHES, "conflict", "&& log.term(index) != entry.term()", ""),
+                new Wrong("a late request truncates", CRASHES, "conflict", "&& !has(index, entry.term())", ""),
                 new Wrong(
                         "old replies count", CRASHES, "needs an index", "|| request.term() != server.currentTerm", ""),
                 new Wrong("the term is not saved", CRASHES, "saved its term", "server.save(); // the term", ""),
@@ -117,8 +119,32 @@ class JudgeTest {
                         ""));
     }
 
+    static Stream<Wrong> wrongSnapshots() {
+        return Stream.of(
+                new Wrong("a late snapshot is installed", SNAPSHOTS, "although none conflicts", LACKS_SNAPSHOT, "true"),
+                new Wrong(
+                        "a log that has the snapshot's last entry is discarded",
+                        SNAPSHOTS,
+                        "although none conflicts",
+                        LACKS_SNAPSHOT,
+                        "snapshot.index() > Math.max(server.commitIndex, server.log.snapshot().index())"),
+                new Wrong("the snapshot is not saved", SNAPSHOTS, "Durable", "server.save(); // the snapshot", ""),
+                new Wrong(
+                        "a restarted server looks below its snapshot",
+                        SNAPSHOTS,
+                        "and the snapshot ends at",
+                        "Math.max(server.commitIndex, log.snapshot().index())",
+                        "server.commitIndex"),
+                new Wrong(
+                        "the leader sends no snapshot",
+                        SNAPSHOTS,
+                        "is not in the logs",
+                        "request, log.snapshot());",
+                        "request);"));
+    }
+
     @ParameterizedTest(name = "{0}")
-    @MethodSource("wrongSolutions")
+    @MethodSource({"wrongSolutions", "wrongSnapshots"})
     void aTypicalMistakeFailsAndRepeatsByItsSeed(Wrong wrong) throws Exception {
         Solution solution = figure2(wrong.edits());
 
@@ -131,6 +157,17 @@ class JudgeTest {
     @Test
     void theRulesOfFigure2Pass() throws Exception {
         assertPasses(figure2(Map.of()));
+    }
+
+    /** The hashes come from release 1.3.0. Other runs could change the grade of a folder that is handed out already. */
+    @Test
+    void theRunsOfStages1To3StayTheSame() throws Exception {
+        Solution solution = figure2(Map.of());
+
+        assertThat(Stream.of(ELECTIONS, REPLICATION, CRASHES)
+                        .map(stage ->
+                                new Schedule(solution, stage, 2).run().events().toString().hashCode()))
+                .containsExactly(493564789, -2053848018, -599739648);
     }
 
     @Test
@@ -216,6 +253,7 @@ class JudgeTest {
         for (Path file : List.of(
                 Path.of("src/lab/course/project/Node.java"),
                 SOLUTIONS.resolve("figure2/Election.java"),
+                SOLUTIONS.resolve("figure2/Snapshots.java"),
                 SOLUTIONS.resolve("figure2/Replication.java"))) {
             sources.put(directory.resolve(file.getFileName()), Files.readString(file));
         }
