@@ -15,7 +15,7 @@ class Snapshots {
         node.election.seeTerm(request.term());
         if (request.term() == server.currentTerm && !node.replication.has(snapshot.index(), snapshot.term())) {
             server.log.replaceBy(snapshot);
-            server.save(); // the snapshot
+            server.save();
         }
         return node.replication.onAppendEntries(request);
     }

@@ -5,9 +5,9 @@ import static io.ringleader.lab.movejudge.Story.quote;
 
 import io.ringleader.lab.movejudge.Story.OfPartition;
 import io.ringleader.lab.movejudge.Story.OfServer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -37,7 +37,7 @@ final class Ledger {
     private final Set<String> sent = new HashSet<>();
     private final Map<Long, Long> ranks = new HashMap<>();
     /** The commands "move" after which a group has continued to serve. The story tells only of the first copy. */
-    private final Set<String> unheededMoves = new HashSet<>();
+    private final Set<String> ignoredMoves = new HashSet<>();
 
     private final Commands commands;
     private final Story story;
@@ -129,30 +129,28 @@ final class Ledger {
     /** Tells of an entry that has changed who serves a partition, or should have, or that has added or dropped data. */
     private void tell(long index, Entry entry, int growth) {
         int group = entry.server().group();
-        List<Story.Topic> topics = new ArrayList<>();
-        List<String> effects = new ArrayList<>();
+        Map<Story.Topic, String> effects = new LinkedHashMap<>();
         for (int partition : Commands.PARTITIONS) {
             boolean serves = !entry.view().get(partition).equals(ELSEWHERE);
             String move = Commands.move(partition, 1 - group);
             if (serves != serves(group, partition)) {
-                unheededMoves.remove(move);
-                topics.add(new OfPartition(partition));
-                effects.add((serves ? "begins to serve" : "stops serving") + " partition " + partition);
-            } else if (serves && entry.command().equals(move) && unheededMoves.add(move)) {
-                topics.add(new OfPartition(partition));
-                effects.add("continues to serve partition " + partition);
+                ignoredMoves.remove(move);
+                effects.put(
+                        new OfPartition(partition),
+                        (serves ? "begins to serve" : "stops serving") + " partition " + partition);
+            } else if (serves && entry.command().equals(move) && ignoredMoves.add(move)) {
+                effects.put(new OfPartition(partition), "continues to serve partition " + partition);
             }
         }
         if (effects.isEmpty() && Math.abs(growth) >= NOTABLE_CHARS) {
-            topics.add(Commands.topicOf(entry.command()));
-            effects.add((growth > 0 ? "adds " : "drops ") + Math.abs(growth) + " characters of its state");
+            effects.put(
+                    Commands.topicOf(entry.command()),
+                    (growth > 0 ? "adds " : "drops ") + Math.abs(growth) + " characters of its state");
         }
-        for (int i = 0; i < effects.size(); i++) {
-            story.tell(
-                    topics.get(i),
-                    "group " + group + " " + effects.get(i) + ", at entry " + index + ": "
-                            + commands.describe(entry.command()) + copyRemark(group, entry.command()));
-        }
+        effects.forEach((topic, effect) -> story.tell(
+                topic,
+                "group " + group + " " + effect + ", at entry " + index + ": " + commands.describe(entry.command())
+                        + copyRemark(group, entry.command())));
     }
 
     /** The judge's own commands repeat all the time, so only a copy of a student's command is worth a remark. */

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -39,14 +39,14 @@ final class Run {
     private final boolean hasMoves;
     private final List<Client> clients = new ArrayList<>();
 
-    Run(MoveParts parts, long seed, boolean hasMoves, Function<SplittableRandom, Group> newGroup) {
+    Run(MoveParts parts, long seed, boolean hasMoves, BiFunction<Integer, SplittableRandom, Group> newGroup) {
         this.hasMoves = hasMoves;
         world = World.of(parts, seed);
         story = world.story();
         ledger = world.ledger();
         commands = world.commands();
         groups = Ledger.GROUPS.stream()
-                .map(_ -> newGroup.apply(world.random().split()))
+                .map(group -> newGroup.apply(group, world.random().split()))
                 .toList();
         servers = new Servers(world, groups);
         history = new History(world);

@@ -17,12 +17,15 @@ public final class OwnRaft implements Group {
 
     private static final int NOTE_MAX_CHARS = 40;
 
+    private final int number;
     private final Cluster cluster;
 
     /** The Raft gets a short and unique name for each command, because {@link Safety} tells entries apart by it. */
     private final Map<String, String> commandsByName = new HashMap<>(Map.of("", ""));
 
-    public OwnRaft(Solution solution, long seed, SplittableRandom random) {
+    /** @param number names the group in reports */
+    public OwnRaft(Solution solution, int number, long seed, SplittableRandom random) {
+        this.number = number;
         cluster = new Cluster(solution, Stage.SNAPSHOTS, seed, IDS.size(), random);
     }
 
@@ -109,11 +112,11 @@ public final class OwnRaft implements Group {
         return true;
     }
 
-    private static void inRaftsTerms(Runnable step) {
+    private void inRaftsTerms(Runnable step) {
         try {
             step.run();
         } catch (Mistake e) {
-            throw new Mistake("Your Raft has a mistake. " + e.getMessage());
+            throw new Mistake("Your Raft fails in group " + number + ". " + e.getMessage());
         }
     }
 }

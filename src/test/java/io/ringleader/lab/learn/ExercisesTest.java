@@ -22,8 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -311,6 +309,7 @@ class ExercisesTest {
         assertThat(handout.resolve("ringleader.jar")).hasSameBinaryContentAs(jar);
         assertThat(handout.resolve("project/src/Election.java")).content(UTF_8).contains("// TODO");
         assertThat(handout.resolve("ringlet/src/Store.java")).content(UTF_8).contains("// TODO");
+        assertThat(handout.resolve("move/src/Shards.java")).content(UTF_8).contains("// TODO");
         assertThat(handout.resolve("Ballot/pom.xml")).content(UTF_8).contains("/../ringleader.jar<", "<systemPath>");
         for (Exercise exercise : Exercise.all()) {
             Path own = handout.resolve(exercise.folder())
@@ -333,22 +332,6 @@ class ExercisesTest {
                     List.of(project.resolve("src/main/resources"), project.resolve("src/test/resources"));
             COMPILER.compile(texts(sources(project)), withLibraries(resources), directory.resolve(folder));
         }
-        assertRunsWithoutARaft(handout.resolve("move"));
-    }
-
-    private static void assertRunsWithoutARaft(Path move) throws IOException {
-        try (ZipFile jar = new ZipFile(move.resolve("judge.jar").toFile())) {
-            assertThat(jar.stream().map(ZipEntry::getName))
-                    .noneMatch(name -> name.matches(".*(Election|Replica|raft/Raft|/ringlet/|\\.java).*"));
-        }
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process judge = new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-jar", "judge.jar", "1")
-                .directory(move.toFile())
-                .redirectErrorStream(true)
-                .start();
-        assertThat(new String(judge.getInputStream().readAllBytes(), UTF_8))
-                .contains("at Applier.java:", "Write Applier.", "java -jar judge.jar 1 1");
-        assertThat(move.resolve("images/move.svg")).exists();
     }
 
     @Test

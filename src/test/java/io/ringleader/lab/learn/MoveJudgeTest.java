@@ -15,13 +15,17 @@ import io.ringleader.lab.movejudge.MoveParts;
 import io.ringleader.lab.movejudge.Runs;
 import io.ringleader.lab.movejudge.Runs.Outcome;
 import io.ringleader.lab.project.Solution;
+import io.ringleader.lab.project.StudentCode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -265,7 +269,7 @@ class MoveJudgeTest {
         Outcome outcome = onOwnRaft(OURS, figure2("server.save(); // the command", ""))
                 .untilMistake(OWN_RAFT.seeds());
 
-        assertThat(outcome.verdict()).contains("Your Raft has a mistake. Server ", "Durable Commitment");
+        assertThat(outcome.verdict()).containsPattern("Your Raft fails in group \\d. Server .*Durable Commitment");
         assertThat(outcome.draw(directory))
                 .hasSize(2)
                 .allSatisfy(picture -> assertThat(picture).content(UTF_8).contains("Durable Commitment"));
@@ -283,6 +287,29 @@ class MoveJudgeTest {
 
         assertThat(stages).extracting(Grade.Result::points).containsExactly(15, 0, 0);
         assertThat(stages.get(1).problem().orElseThrow()).contains("Write the command move");
+    }
+
+    @Test
+    void theFolderHasNoSolutionAndItsDraftFailsWithASentence() throws IOException, InterruptedException {
+        Path move = directory.resolve("move");
+        MakeMove.write(move, directory.resolve("classes"));
+        RingletSolution.ours(4).write(directory.resolve("ringlet/src"));
+        MakeRinglet.writeGiven(directory.resolve("ringlet/given"));
+        Files.createSymbolicLink(directory.resolve("ringlet/judge.jar"), StudentCode.judge());
+
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process judge = new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-jar", "judge.jar", "1")
+                .directory(move.toFile())
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(new String(judge.getInputStream().readAllBytes(), UTF_8))
+                .contains("at Applier.java:", "Write Applier.", "java -jar judge.jar 1 1");
+        assertThat(judge.waitFor()).isEqualTo(1);
+        try (ZipFile jar = new ZipFile(move.resolve("judge.jar").toFile())) {
+            assertThat(jar.stream().map(ZipEntry::getName))
+                    .noneMatch(name -> name.matches(".*(Election|Replica|raft/Raft|/ringlet/|\\.java).*"));
+        }
     }
 
     private static void assertPasses(Runs runs) throws InterruptedException {

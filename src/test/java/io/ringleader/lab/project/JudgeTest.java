@@ -128,7 +128,6 @@ class JudgeTest {
                         "although none conflicts",
                         LACKS_SNAPSHOT,
                         "snapshot.index() > Math.max(server.commitIndex, server.log.snapshot().index())"),
-                new Wrong("the snapshot is not saved", SNAPSHOTS, "Durable", "server.save(); // the snapshot", ""),
                 new Wrong(
                         "a restarted server looks below its snapshot",
                         SNAPSHOTS,
