@@ -187,7 +187,9 @@ class ArchitectureTest {
         arrows.put("lab.common", List.of("lab.protocol"));
         arrows.put("lab.ringletjudge", List.of("driver", "lab.common", "lab.project"));
         arrows.put("lab.movejudge", List.of("lab.linearizability", "lab.project", "lab.ringletjudge"));
-        arrows.put("lab.learn", and(inTheJar, "lab.script", "lab.mutants", "lab.project", "lab.ringletjudge", "lab.movejudge"));
+        arrows.put(
+                "lab.learn",
+                and(inTheJar, "lab.script", "lab.mutants", "lab.project", "lab.ringletjudge", "lab.movejudge"));
         arrows.put("lab.play", and(inTheJar, "lab.script", "lab.mutants", "lab.learn"));
         arrows.put("lab.example", List.of("raft", "driver"));
         arrows.put("lab.ringlet", List.of("raft", "driver"));

@@ -81,8 +81,8 @@ final class Grade {
         Optional<Path> ringlet = ringletSources(folder);
         Optional<Path> move = moveFolder(folder);
         boolean withDatabase = present.stream().anyMatch(exercise -> !exercise.isOfRaft());
-        boolean withRaft =
-                present.stream().anyMatch(Exercise::isOfRaft) || !(withDatabase || withProject || ringlet.isPresent() || move.isPresent());
+        boolean withRaft = present.stream().anyMatch(Exercise::isOfRaft)
+                || !(withDatabase || withProject || ringlet.isPresent() || move.isPresent());
 
         List<Result> results = new ArrayList<>();
         for (Exercise exercise : Exercise.all()) {
@@ -197,7 +197,8 @@ final class Grade {
                 : verdicts(
                         Judge.Grading.class, List.of(sources.get().toString()), Files.createDirectories(work), limit);
         // Folders of release 1.3.0 and earlier lack this draft, and keep their possible points.
-        boolean withSnapshots = sources.filter(each -> Files.exists(each.resolve("Snapshots.java"))).isPresent();
+        boolean withSnapshots = sources.filter(each -> Files.exists(each.resolve("Snapshots.java")))
+                .isPresent();
         List<Integer> points = Stream.of(Stage.values())
                 .filter(stage -> withSnapshots || stage != Stage.SNAPSHOTS)
                 .map(Stage::points)
@@ -223,7 +224,8 @@ final class Grade {
         List<String> arguments = Stream.of(folder, MakeMove.COURSE.resolve("given"), ringletGiven)
                 .map(Path::toString)
                 .toList();
-        List<Integer> points = Stream.of(MoveStage.values()).map(MoveStage::points).toList();
+        List<Integer> points =
+                Stream.of(MoveStage.values()).map(MoveStage::points).toList();
         return stages(MakeMove.FOLDER, points, verdicts(MoveJudge.Grading.class, arguments, work, limit), limit);
     }
 

@@ -105,7 +105,8 @@ final class History {
         long millis = wrong.step().millis();
         List<Step> steps = new ArrayList<>(evidence.prefix().reversed().stream()
                 .map(Verdict.Linearized::operation)
-                .filter(each -> each.isCompleted() && each.completedAt() < evidence.unplaceable().completedAt())
+                .filter(each -> each.isCompleted()
+                        && each.completedAt() < evidence.unplaceable().completedAt())
                 .limit(2)
                 .map(Operation::id)
                 .map(id -> answered.get(id).step())
@@ -116,7 +117,11 @@ final class History {
             cause = "That reply comes from the state after entry " + stale.index() + ", but the group had already"
                     + " applied entry " + stale.newest() + ". A leader may lag, or may have been replaced (§8).";
             steps.addAll(world.story()
-                    .lastUntil(millis, 3, stale.server(), new OfGroup(stale.server().group())));
+                    .lastUntil(
+                            millis,
+                            3,
+                            stale.server(),
+                            new OfGroup(stale.server().group())));
         } else {
             steps.addAll(world.story().lastUntil(millis, 4, wrong.step().topic()));
         }

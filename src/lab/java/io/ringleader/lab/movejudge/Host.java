@@ -110,7 +110,8 @@ final class Host implements Machine {
         String proposal = raft.lastProposal();
         Step arrival = story.step(
                 server,
-                server + " gets " + describe(command) + (proposal.isEmpty() ? "" : ", and proposes " + quote(proposal)));
+                server + " gets " + describe(command)
+                        + (proposal.isEmpty() ? "" : ", and proposes " + quote(proposal)));
         return reply.thenApply(text -> new Reply(text, server, requireOwn(command, text, arrival), newest));
     }
 
@@ -163,15 +164,17 @@ final class Host implements Machine {
                     + " the text that write or read has got.");
         }
         if (index <= applied || index > raft.commitIndex()) {
-            throw story.failHere("The machine gets entry " + index + " after entry " + applied + ", and the commit index"
-                    + " is " + raft.commitIndex() + ".\n  Apply each committed entry once, in the order of the log.");
+            throw story.failHere(
+                    "The machine gets entry " + index + " after entry " + applied + ", and the commit index" + " is "
+                            + raft.commitIndex() + ".\n  Apply each committed entry once, in the order of the log.");
         }
         long next = world.ledger().next(server.group(), applied).orElse(index);
         if (next < index) {
             throw story.failHere("The machine gets entry " + index + ", but lacks entry " + next + ".\n  "
                     + (next > raft.snapshotIndex()
                             ? "Apply each committed entry."
-                            : "A snapshot up to " + raft.snapshotIndex() + " has replaced that entry. Load each snapshot"
+                            : "A snapshot up to " + raft.snapshotIndex()
+                                    + " has replaced that entry. Load each snapshot"
                                     + " that is ahead of your machine, not only at the start."));
         }
     }

@@ -104,8 +104,8 @@ public final class MoveJudge {
                     return null;
                 });
             } catch (Mistake e) {
-                throw new Mistake(runs.stage().title() + " fails, because your Raft fails its own judge.\n"
-                        + e.getMessage());
+                throw new Mistake(
+                        runs.stage().title() + " fails, because your Raft fails its own judge.\n" + e.getMessage());
             }
         }
         return runs.untilMistake(SEEDS.orElse(runs.stage().seeds()));

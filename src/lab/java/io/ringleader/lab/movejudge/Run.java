@@ -176,7 +176,8 @@ final class Run {
         int group = owner(partition).orElseThrow(() -> unserved(partition));
         throw story.fail(
                 "For " + PATIENCE_SECONDS + " s without faults, a client gets no reply to " + call + ". Group " + group
-                        + " has committed " + servers.commitIndex(group) + " entries, and has applied the log up to entry "
+                        + " has committed " + servers.commitIndex(group)
+                        + " entries, and has applied the log up to entry "
                         + ledger.newest(group) + ".\n  Propose each command, apply its entry, and complete its future.",
                 story.last(2, new OfGroup(group)));
     }

@@ -45,7 +45,8 @@ public record Runs(MoveParts parts, MoveStage stage, Optional<Solution> raft, Du
                 parts,
                 seed,
                 stage != MoveStage.APPLIER,
-                (group, random) -> raft.isPresent() ? new OwnRaft(raft.get(), group, seed, random) : new StandIn(random));
+                (group, random) ->
+                        raft.isPresent() ? new OwnRaft(raft.get(), group, seed, random) : new StandIn(random));
         return new Outcome(stage, seed, Watchdog.run(run::run, limit, run::fail), run.groups);
     }
 

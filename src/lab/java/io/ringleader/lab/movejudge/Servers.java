@@ -127,7 +127,8 @@ final class Servers {
                 travel(onRefusal);
             } else {
                 var _ = host.submit(command, isRead)
-                        .whenComplete((reply, failure) -> travel(failure == null ? () -> onReply.accept(reply) : onRefusal));
+                        .whenComplete(
+                                (reply, failure) -> travel(failure == null ? () -> onReply.accept(reply) : onRefusal));
             }
         };
         travel(arrive);

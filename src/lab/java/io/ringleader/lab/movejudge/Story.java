@@ -122,7 +122,10 @@ final class Story {
         Activity now = activity;
         return now == null
                 ? fail(sentence, List.of())
-                : fail(sentence, last(3, now.topic()), step(now.topic(), now.text().get()));
+                : fail(
+                        sentence,
+                        last(3, now.topic()),
+                        step(now.topic(), now.text().get()));
     }
 
     static String quote(String text) {

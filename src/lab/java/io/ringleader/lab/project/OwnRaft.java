@@ -105,7 +105,8 @@ public final class OwnRaft implements Group {
 
     @Override
     public boolean draw(String title, Optional<String> mistake, Path file) throws IOException {
-        mistake.ifPresent(text -> cluster.recording.failed(text.lines().findFirst().orElseThrow()));
+        mistake.ifPresent(
+                text -> cluster.recording.failed(text.lines().findFirst().orElseThrow()));
         try (Writer out = Files.newBufferedWriter(file)) {
             HtmlTrace.write(cluster.recording.events(), title, "server", out);
         }

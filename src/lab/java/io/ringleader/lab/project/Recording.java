@@ -99,7 +99,9 @@ final class Recording {
         } else if (snapshot.index() > before.snapshot().index()) {
             add(new TraceEvent.SnapshotTaken(nanos(), id, PARTITION, snapshot.index(), snapshot.term()));
         }
-        for (int index = Math.max(first, snapshot.index() + 1); index <= after.log().size(); index++) {
+        for (int index = Math.max(first, snapshot.index() + 1);
+                index <= after.log().size();
+                index++) {
             add(new TraceEvent.Appended(
                     nanos(),
                     id,
@@ -123,7 +125,8 @@ final class Recording {
 
     void dropped(long number, Packet packet, String reason) {
         int term = packet.message().term();
-        add(new TraceEvent.Dropped(nanos(), number, PARTITION, packet.from(), packet.to(), packet.kind(), term, reason));
+        add(new TraceEvent.Dropped(
+                nanos(), number, PARTITION, packet.from(), packet.to(), packet.kind(), term, reason));
     }
 
     private static String details(Message message) {

@@ -73,7 +73,8 @@ final class Safety {
                 && kept < before.log().size()) {
             throw mistake(
                     id,
-                    "gets a snapshot up to " + received.get().snapshot().orElseThrow().index()
+                    "gets a snapshot up to "
+                            + received.get().snapshot().orElseThrow().index()
                             + ", and discards its entries after " + kept
                             + ", although none conflicts. It may have confirmed them. Keep a log that already has the"
                             + " snapshot's last entry, or a later snapshot (Figure 13).");

@@ -266,8 +266,8 @@ class MoveJudgeTest {
 
     @Test
     void aMistakeOfTheRaftIsReportedInItsTermsWithAPictureOfEachGroup() throws IOException, InterruptedException {
-        Outcome outcome = onOwnRaft(OURS, figure2("server.save(); // the command", ""))
-                .untilMistake(OWN_RAFT.seeds());
+        Outcome outcome =
+                onOwnRaft(OURS, figure2("server.save(); // the command", "")).untilMistake(OWN_RAFT.seeds());
 
         assertThat(outcome.verdict()).containsPattern("Your Raft fails in group \\d. Server .*Durable Commitment");
         assertThat(outcome.draw(directory))

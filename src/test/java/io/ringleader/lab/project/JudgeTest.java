@@ -164,8 +164,11 @@ class JudgeTest {
         Solution solution = figure2(Map.of());
 
         assertThat(Stream.of(ELECTIONS, REPLICATION, CRASHES)
-                        .map(stage ->
-                                new Schedule(solution, stage, 2).run().events().toString().hashCode()))
+                        .map(stage -> new Schedule(solution, stage, 2)
+                                .run()
+                                .events()
+                                .toString()
+                                .hashCode()))
                 .containsExactly(493564789, -2053848018, -599739648);
     }
 
