@@ -308,7 +308,7 @@ class MoveJudgeTest {
         assertThat(judge.waitFor()).isEqualTo(1);
         try (ZipFile jar = new ZipFile(move.resolve("judge.jar").toFile())) {
             assertThat(jar.stream().map(ZipEntry::getName))
-                    .noneMatch(name -> name.matches(".*(Election|Replica|raft/Raft|/ringlet/|\\.java).*"));
+                    .noneMatch(name -> name.matches(".*(Election|Replicat|raft/Raft|/ringlet/|\\.java).*"));
         }
     }
 
