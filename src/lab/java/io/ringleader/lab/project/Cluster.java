@@ -35,12 +35,13 @@ final class Cluster {
     /** The message that a server is handling now. */
     private Optional<Packet> received = Optional.empty();
 
-    Cluster(Solution solution, Stage stage, long seed, int size, SplittableRandom random) {
+    /** @param title names the run in its picture */
+    Cluster(Solution solution, Stage stage, String title, long seed, int size, SplittableRandom random) {
         this.solution = solution;
         this.stage = stage;
         this.random = random;
         ids = IntStream.rangeClosed(1, size).boxed().toList();
-        recording = new Recording(stage, seed, size, this::now);
+        recording = new Recording(title, seed, size, this::now);
         network = new Network(size, random.split(), recording);
         safety = new Safety(size);
         servers = new Server[size + 1];
@@ -109,7 +110,7 @@ final class Cluster {
         if (from != to && states[from].isLeader() && snapshot.index() > 0) {
             var request = new AppendEntries(
                     states[from].term(), from, snapshot.index(), snapshot.term(), List.of(), snapshot.index());
-            recording.note(from, "the judge sends its snapshot to " + to);
+            recording.note(from, "the judge sends the leader's snapshot to " + to);
             network.send(new Packet(from, to, request, request, null, Optional.of(snapshot)), now);
         }
     }

@@ -26,7 +26,7 @@ public final class OwnRaft implements Group {
     /** @param number names the group in reports */
     public OwnRaft(Solution solution, int number, long seed, SplittableRandom random) {
         this.number = number;
-        cluster = new Cluster(solution, Stage.SNAPSHOTS, seed, IDS.size(), random);
+        cluster = new Cluster(solution, Stage.SNAPSHOTS, "Group " + number, seed, IDS.size(), random);
     }
 
     @Override

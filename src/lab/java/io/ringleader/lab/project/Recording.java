@@ -20,9 +20,9 @@ final class Recording {
     private final TraceRing trace = new TraceRing(MAX_BYTES);
     private final LongSupplier millis;
 
-    Recording(Stage stage, long seed, int size, LongSupplier millis) {
+    Recording(String title, long seed, int size, LongSupplier millis) {
         this.millis = millis;
-        add(new TraceEvent.Run(0, seed, size, 1, size, "Your Raft · " + stage.title()));
+        add(new TraceEvent.Run(0, seed, size, 1, size, "Your Raft · " + title));
     }
 
     /** Synchronized because {@link Watchdog} reads the events of a run that has not ended. */

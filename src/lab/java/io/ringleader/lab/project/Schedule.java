@@ -25,7 +25,7 @@ final class Schedule {
         this.stage = stage;
         this.seed = seed;
         random = new SplittableRandom(seed);
-        cluster = new Cluster(solution, stage, seed, 3 + Math.floorMod(seed - 1, 3), random.split());
+        cluster = new Cluster(solution, stage, stage.title(), seed, 3 + Math.floorMod(seed - 1, 3), random.split());
     }
 
     Outcome run() {
