@@ -34,6 +34,8 @@ final class Host implements Machine {
 
     private record Exchange(String command, String reply) {}
 
+    final Backlog backlog = new Backlog();
+
     private final World world;
     private final Story story;
     private final OfServer server;

@@ -74,6 +74,7 @@ final class Servers {
     void passMillisecond() {
         groups.forEach(Group::passMillisecond);
         running.forEach((server, host) -> {
+            host.backlog.submitUntil(() -> groups.get(server.group()).isBusy(server.id()));
             host.tickApplier();
             if (world.now() % SHARDS_TICK_MILLIS == 0 && isLeader(server)) {
                 host.tickShards((group, command, onReply) -> {
@@ -123,12 +124,13 @@ final class Servers {
         world.ledger().noteSent(command);
         Runnable arrive = () -> {
             Host host = running.get(server);
-            if (host == null || groups.get(server.group()).isBusy(server.id())) {
-                travel(onRefusal);
-            } else {
+            Runnable submit = () -> {
                 var _ = host.submit(command, isRead)
                         .whenComplete(
                                 (reply, failure) -> travel(failure == null ? () -> onReply.accept(reply) : onRefusal));
+            };
+            if (host == null || !host.backlog.offer(command, isRead, submit)) {
+                travel(onRefusal);
             }
         };
         travel(arrive);

@@ -64,7 +64,9 @@ public final class OwnRaft implements Group {
     public boolean isBusy(int id) {
         State state = cluster.state(id);
         int index = state.log().size() - UNCOMMITTED_MAX;
-        return index > commitIndex(id) && state.log().get(index - 1).term() == state.term();
+        return state.isLeader()
+                && index > commitIndex(id)
+                && state.log().get(index - 1).term() == state.term();
     }
 
     @Override

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The project "Move the keys". {@code -Dmove.seeds=300} tries the right solutions with more seeds. */
 @Tag("slow")
 class MoveJudgeTest {
-    private static final int SEEDS = Integer.getInteger("move.seeds", 2);
+    private static final int SEEDS = Integer.getInteger("move.seeds", 3);
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String LOAD = "if (applied < raft.snapshotIndex()) {";
     private static final String IS_NEW = "Long.parseLong(words[2].split(\" \")[0]) > slot.move";
@@ -137,13 +137,13 @@ class MoveJudgeTest {
                 wrong(
                         MOVES,
                         "the old group drops before the reply",
-                        "no group serves.*stops serving[^\n]*\n[^\n]*drops \\d+ characters[^\n]*\"drop[^\n]*$",
+                        "no group serves.*stops serving.*drops \\d+ characters[^\n]*\"drop[^\n]*$",
                         "_ -> sendDrop.run());",
                         "_ -> {}); sendDrop.run();"),
                 wrong(
                         MOVES,
                         "a late drop of an earlier move counts",
-                        "no group serves.*stops serving[^\n]*\n[^\n]*drops \\d+ characters[^\n]*a copy of entry \\d+$",
+                        "no group serves.*stops serving.*drops \\d+ characters[^\n]*a copy of entry \\d+$",
                         IS_THIS_MOVE,
                         ""),
                 wrong(
