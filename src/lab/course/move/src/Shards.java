@@ -70,7 +70,7 @@ final class Shards implements Machine {
     public void load(String state) {
         String[] lines = state.split("\n");
         for (int partition = 0; partition < lines.length; partition++) {
-            String[] words = lines[partition].split(" ");
+            String[] words = lines[partition].split(" ", -1);
             slots.get(partition).shard.loadItems(words[0]);
             slots.get(partition).shard.loadSessions(words[1]);
         }
