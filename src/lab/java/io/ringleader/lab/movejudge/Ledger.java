@@ -30,6 +30,9 @@ final class Ledger {
     /** A smaller change of a saved state is only a number that gets another digit. */
     private static final int NOTABLE_CHARS = 10;
 
+    private static final String ADVICE_ON_STATE =
+            "Change the state only in apply and load. Save every field, and load every field.";
+
     /** @param view for each partition, the machine's reply to a read after this entry */
     private record Entry(OfServer server, String command, String reply, List<String> view) {}
 
@@ -97,7 +100,11 @@ final class Ledger {
         int group = server.group();
         Entry earlier = entries.get(group).get(index);
         if (earlier != null) {
-            return requireSame(server, index, earlier, apply.get());
+            String reply = requireSame(server, index, earlier, apply.get());
+            if (!commands.isOfClient(command)) {
+                Commands.PARTITIONS.forEach(partition -> requireSameService(server, index, machine, partition));
+            }
+            return reply;
         }
         if (index < newest(group)) {
             throw story.failHere("Another server of the group has skipped entry " + index + ". Apply each command.");
@@ -113,7 +120,7 @@ final class Ledger {
         tell(index, entry, growth);
         entries.get(group).put(index, entry);
         Item.parse(view.get(Commands.NAME)).flatMap(Item::version).ifPresent(this::rank);
-        Commands.PARTITIONS.forEach(this::requireOneGroup);
+        Commands.PARTITIONS.forEach(partition -> requireOneGroup(partition, server));
         return reply;
     }
 
@@ -121,9 +128,23 @@ final class Ledger {
         if (!earlier.reply().equals(reply)) {
             throw story.failHere("The replicas disagree. At entry " + index + ", " + server + " replies " + quote(reply)
                     + ", but server " + earlier.server().id() + " has replied " + quote(earlier.reply())
-                    + ".\n  Change the state only in apply and load, and save all of it.");
+                    + ".\n  " + ADVICE_ON_STATE);
         }
         return reply;
+    }
+
+    /** A server may ignore a step of a move that another server has taken, although both give the same reply. */
+    private void requireSameService(OfServer server, long index, Machine machine, int partition) {
+        Entry earlier = entries.get(server.group()).get(index);
+        boolean serves = !probe(machine, partition).equals(ELSEWHERE);
+        if (serves == earlier.view().get(partition).equals(ELSEWHERE)) {
+            throw story.fail(
+                    "The replicas disagree. After entry " + index + ", " + (serves ? server : earlier.server())
+                            + " serves partition " + partition + ", but server "
+                            + (serves ? earlier.server() : server).id() + " does not.\n  " + ADVICE_ON_STATE,
+                    story.last(4, server, earlier.server()),
+                    story.step(server, server + " applies entry " + index + ": " + commands.describe(earlier.command())));
+        }
     }
 
     /** Tells of an entry that has changed who serves a partition, or should have, or that has added or dropped data. */
@@ -163,12 +184,14 @@ final class Ledger {
                 .orElse("");
     }
 
-    private void requireOneGroup(int partition) {
+    private void requireOneGroup(int partition, OfServer server) {
         if (serves(0, partition) && serves(1, partition)) {
             throw story.fail(
                     "Both groups serve partition " + partition + ", so they can give different answers.\n  The old"
-                            + " group must stop before the new group begins, and a late copy must change nothing.",
-                    story.last(5, new OfPartition(partition)));
+                            + " group must stop before the new group begins, and a late copy must change nothing,"
+                            + " also after a snapshot.",
+                    story.last(5, new OfPartition(partition)),
+                    story.last(1, server).toArray(Story.Step[]::new));
         }
     }
 

@@ -172,6 +172,18 @@ class MoveJudgeTest {
                         "Save and load the whole state",
                         "slots.get(partition).phase = Phase.valueOf(words[0]);",
                         ""),
+                wrong(
+                        MOVES,
+                        "a snapshot lacks the number of the move of an absent partition",
+                        "Both groups serve.*also after a snapshot.*loads the snapshot.*a copy of entry",
+                        "slots.get(partition).unpack(words[1]);",
+                        "Slot slot = slots.get(partition); slot.unpack(words[1]); slot.move = serves(slot) || slot.phase == Phase.SENDING ? slot.move : 0;"),
+                wrong(
+                        MOVES,
+                        "a snapshot gives an absent partition a number that is too high",
+                        "replicas disagree.*serves partition \\d, but.*load every field.*loads the snapshot.*\"install",
+                        "slots.get(partition).unpack(words[1]);",
+                        "slots.get(partition).unpack(words[1]); slots.get(partition).move += words[0].equals(\"ABSENT\") ? 9 : 0;"),
                 wrong(MOVES, "a move is ignored", "still serves", "if (slot.phase == Phase.SERVING)", "if (false)"),
                 wrong(MOVES, "the old group keeps the data", "still has the data", "slot.shard.clear();", ""),
                 wrong(
