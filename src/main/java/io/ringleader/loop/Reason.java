@@ -1,5 +1,6 @@
 package io.ringleader.loop;
 
+import java.net.SocketTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.file.AccessDeniedException;
@@ -11,6 +12,9 @@ import java.nio.file.NotDirectoryException;
  * Describes failures for messages. Some exceptions of the JDK name only a file and no reason, and some have no message.
  */
 public final class Reason {
+    /** The reason for each timeout of a socket. */
+    public static final String NO_ANSWER = "it does not answer in time";
+
     /** What a {@link java.net.Socket} says instead of throwing an {@link UnsupportedAddressTypeException}. */
     private static final String NO_IPV6 = "IPv6 protocol family unavailable";
 
@@ -20,6 +24,9 @@ public final class Reason {
     public static String of(Exception failure) {
         if (failure instanceof FileSystemException file && file.getReason() == null && file.getFile() != null) {
             return file.getFile() + ": " + missing(file);
+        }
+        if (failure instanceof SocketTimeoutException) {
+            return NO_ANSWER;
         }
         if (failure instanceof UnresolvedAddressException) {
             return "the host name is unknown";

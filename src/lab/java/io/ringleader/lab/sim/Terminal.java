@@ -30,6 +30,9 @@ public final class Terminal implements Outside {
         private static final long serialVersionUID = 1L;
     }
 
+    /** What the command has said about its waits. */
+    public final List<String> notes = new ArrayList<>();
+
     private final SimCluster cluster;
     private long killedMillis;
     private final List<BlockingSocket> sockets = new ArrayList<>();
@@ -75,6 +78,12 @@ public final class Terminal implements Outside {
     }
 
     @Override
+    public void say(String note) {
+        notes.add(note);
+        cluster.note("the command says: " + note);
+    }
+
+    @Override
     public Random random() {
         return cluster.world().random();
     }
@@ -103,7 +112,9 @@ public final class Terminal implements Outside {
         @Override
         public void connect(SocketAddress address, int millis) throws IOException {
             cluster.clientHost().connect((InetSocketAddress) address, this);
-            if (!await(() -> connection != null || isOver, millis) || connection == null) {
+            if (!await(() -> connection != null || isOver, millis)) {
+                throw new SocketTimeoutException("Connect timed out");
+            } else if (connection == null) {
                 throw new SocketException("no connection");
             }
         }

@@ -58,11 +58,12 @@ final class StatusOptions {
         if (timeoutMillis < 1) {
             throw wrong("--timeout is " + timeoutMillis + " but must be positive.");
         }
+        boolean isPatient = !command.commandLine().getParseResult().hasMatchedOption("--timeout");
         if (file == null) {
             List<NodeTarget> targets = addresses.stream()
                     .map(address -> new NodeTarget(0, address, parse(address)))
                     .toList();
-            return new StatusQuestion("", targets, Optional.empty(), Optional.empty(), 0, timeoutMillis);
+            return new StatusQuestion("", targets, Optional.empty(), Optional.empty(), 0, timeoutMillis, isPatient);
         }
         ClusterConfig config = ConfigFile.load(file);
         return new StatusQuestion(
@@ -71,7 +72,8 @@ final class StatusOptions {
                 Optional.of(config.ringRecord()),
                 NodeTarget.login(config),
                 config.get(Schema.MOVES_FROM),
-                timeoutMillis);
+                timeoutMillis,
+                isPatient);
     }
 
     private InetSocketAddress parse(String address) {

@@ -4,6 +4,7 @@ import io.ringleader.cli.client.NodePoll;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
+import io.ringleader.cli.client.Patience;
 import io.ringleader.config.RingRecord;
 import java.util.List;
 import java.util.Map;
@@ -12,14 +13,19 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Asks nodes for their state. Without a configuration file, {@code ring} and {@code login} are empty. */
+/**
+ * Asks nodes for their state. Without a configuration file, {@code ring} and {@code login} are empty.
+ *
+ * @param isPatient whether silent nodes may get more time than the timeout, see {@link Patience}
+ */
 record StatusQuestion(
         String heading,
         List<NodeTarget> targets,
         Optional<RingRecord> ring,
         Optional<String> login,
         long movesFrom,
-        int timeoutMillis) {
+        int timeoutMillis,
+        boolean isPatient) {
     private static final long RETRY_MILLIS = 50;
 
     /** Asks once, and then again while the condition holds, until the timeout. */
@@ -35,19 +41,23 @@ record StatusQuestion(
     }
 
     private List<NodeReport> ask() throws InterruptedException {
-        return ring.isEmpty() ? NodeTarget.ask(targets, login, timeoutMillis) : askCluster();
+        return isPatient ? Patience.FOR_QUORUMS.ask(this::ask, timeoutMillis, Outside.REAL) : ask(timeoutMillis);
+    }
+
+    private List<NodeReport> ask(int millis) throws InterruptedException {
+        return ring.isEmpty() ? NodeTarget.ask(targets, login, millis) : askCluster(millis);
     }
 
     /** During a move, a node that does not answer at its new address may still have its address in the ring. */
-    private List<NodeReport> askCluster() throws InterruptedException {
-        List<NodeReport> nodes = NodeTarget.askCluster(targets, login, timeoutMillis);
+    private List<NodeReport> askCluster(int millis) throws InterruptedException {
+        List<NodeReport> nodes = NodeTarget.askCluster(targets, login, millis);
         List<NodeTarget> unmoved = NodeReport.ringOf(nodes).stream()
                 .filter(inForce -> inForce.version() == movesFrom)
                 .flatMap(inForce -> NodeTarget.of(inForce, Outside.REAL).stream())
                 .filter(member -> nodes.stream().noneMatch(node -> node.id() == member.id() && node.isUp()))
                 .toList();
         Map<Integer, NodeReport> found = new TreeMap<>();
-        NodeTarget.ask(unmoved, login, timeoutMillis).stream()
+        NodeTarget.ask(unmoved, login, millis).stream()
                 .filter(NodeReport::isUp)
                 .forEach(node -> found.put(node.id(), node));
         return nodes.stream()

@@ -49,7 +49,8 @@ public final class WhereCommand extends Subcommand {
             names = "--timeout",
             paramLabel = "MILLIS",
             defaultValue = "1000",
-            description = "How long to wait for a node, or for an election (${DEFAULT-VALUE}).")
+            description = "How long to wait for a node, or for an election (${DEFAULT-VALUE})."
+                    + " Without this option, a silent majority gets about 15 s.")
     private int timeoutMillis;
 
     @Option(names = "--json", description = "Write one line of JSON instead.")

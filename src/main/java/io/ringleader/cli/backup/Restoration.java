@@ -10,6 +10,7 @@ import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeReport;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.client.Outside;
+import io.ringleader.cli.client.Patience;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.cli.common.ProgressBar;
 import io.ringleader.store.item.ItemRecord;
@@ -22,7 +23,6 @@ import java.util.regex.Pattern;
 
 /** Stores the items of one backup in a running cluster, as a client does. This class is not thread-safe. */
 public final class Restoration {
-    private static final int TIMEOUT_MILLIS = 2_000;
     /** How long to keep trying while no node accepts the items. An election takes a second or two. */
     private static final long MAX_WAIT_NANOS = 60_000_000_000L;
 
@@ -156,7 +156,7 @@ public final class Restoration {
 
     private List<NodeReport> ask(List<NodeTarget> nodes) {
         try {
-            return NodeTarget.ask(nodes, members.login(), TIMEOUT_MILLIS);
+            return Patience.FOR_QUORUMS.ask(nodes, members);
         } catch (InterruptedException e) {
             throw interrupted();
         }

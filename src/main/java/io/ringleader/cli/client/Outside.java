@@ -1,11 +1,12 @@
 package io.ringleader.cli.client;
 
+import io.ringleader.cli.common.PlainWriter;
 import io.ringleader.loop.Clock;
 import java.net.Socket;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 
-/** The sockets, time, threads and randomness that a command uses. The simulator replaces them with simulated ones. */
+/** The sockets, time, threads, randomness and terminal that a command uses. The simulator replaces them with simulated ones. */
 public interface Outside extends Clock {
     Outside REAL = new Outside() {
         @Override
@@ -23,6 +24,11 @@ public interface Outside extends Clock {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
             thread.start();
+        }
+
+        @Override
+        public void say(String note) {
+            System.err.println(PlainWriter.plain(note));
         }
 
         @Override
@@ -48,6 +54,9 @@ public interface Outside extends Clock {
 
     /** Runs the task, if possible beside the caller. */
     void start(String name, Runnable task);
+
+    /** Tells the operator what the command waits for. */
+    void say(String note);
 
     RandomGenerator random();
 }

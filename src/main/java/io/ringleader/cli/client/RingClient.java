@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 /** Reads and changes the ring and the settings of a cluster, through any node that is up. */
 public final class RingClient {
     private static final int TIMEOUT_MILLIS = 10_000;
-    private static final int REPORT_MILLIS = 2_000;
 
     private final Members members;
     private final Optional<String> secret;
@@ -38,14 +37,9 @@ public final class RingClient {
 
     /** Returns the ring in force, which is the newest ring that any node of the configuration file knows. */
     public RingRecord inForce() throws InterruptedException {
-        List<NodeReport> reports = NodeTarget.ask(members.given(), members.login(), REPORT_MILLIS);
+        List<NodeReport> reports = Patience.FOR_THE_RING.ask(members.given(), members);
         Members.requireOneCluster(reports);
-        return NodeReport.ringOf(reports)
-                .orElseThrow(() -> new CommandFailedException("no node of the file knows the ring: "
-                        + reports.stream()
-                                .map(node -> "node " + node.id() + " at " + node.address() + ": "
-                                        + node.problem().orElse("it is new and has not joined a cluster yet"))
-                                .collect(Collectors.joining("; "))));
+        return Members.requireRing(reports);
     }
 
     /** Puts the ring into force. The replicas move after this method has returned. */
@@ -99,6 +93,11 @@ public final class RingClient {
 
     /** Asks all nodes of these rings and of the configuration file for their statistics. */
     public List<NodeReport> reports(RingRecord... rings) throws InterruptedException {
-        return NodeTarget.ask(nodes(rings), members.login(), REPORT_MILLIS);
+        return Patience.FOR_QUORUMS.ask(nodes(rings), members);
+    }
+
+    /** Like {@link #reports}, but also waits for a silent minority. */
+    public List<NodeReport> allReports(RingRecord... rings) throws InterruptedException {
+        return Patience.FOR_EACH_NODE.ask(nodes(rings), members);
     }
 }

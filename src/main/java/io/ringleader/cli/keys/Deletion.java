@@ -5,6 +5,7 @@ import io.ringleader.cli.client.AnyNode;
 import io.ringleader.cli.client.Members;
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeTarget;
+import io.ringleader.cli.client.Patience;
 import io.ringleader.cli.common.CommandFailedException;
 import io.ringleader.store.item.KeyRecord;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.function.LongConsumer;
 
 /** Deletes keys in a running cluster, as a client does. If its node dies, it continues with another node. */
 final class Deletion {
-    private static final int TIMEOUT_MILLIS = 2_000;
     /** How long to keep trying while no node deletes the keys. An election takes a second or two. */
     private static final long MAX_WAIT_NANOS = 60_000_000_000L;
     /** The command sends this many keys before it reads the replies. Other clients wait for at most so many keys. */
@@ -83,7 +83,7 @@ final class Deletion {
 
     /** Takes the nodes in turn, because the previous node may serve, but not reach all partitions. */
     private NodeTarget servingNode() throws IOException, InterruptedException {
-        List<NodeTarget> serving = NodeTarget.serving(nodes, NodeTarget.ask(nodes, members.login(), TIMEOUT_MILLIS));
+        List<NodeTarget> serving = NodeTarget.serving(nodes, Patience.FOR_QUORUMS.ask(nodes, members));
         if (serving.isEmpty()) {
             throw new IOException("no node serves");
         }
