@@ -96,4 +96,25 @@ class StatusCommandTest extends CommandHarness {
             assertThat(out.toString()).contains(expected);
         }
     }
+
+    @Test
+    void aNodeThatRefusesTheCommandForLackOfRoomIsReportedAsFull() throws Exception {
+        assertThat(status(30_000, replica(1, "voter", 0), request -> "SERVER_ERROR too many open connections"))
+                .isOne();
+        assertThat(out.toString())
+                .contains("1 of 2 nodes are up, and 1 more may be up, but had no room", "full: it has too many")
+                .doesNotContain("down");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, false", "11, true"})
+    void aNodeIsReportedAsFullIfTheCommandIsBeyondItsLimit(int connections, boolean isFull) throws Exception {
+        UnaryOperator<String> crowded = ReportDraft.completing(request -> switch (request) {
+            case "stats settings" -> "STAT node_id 2\r\nSTAT partitions 1\r\nSTAT maxconns 10\r\nEND";
+            case "stats" -> "STAT curr_connections " + connections + "\r\nEND";
+            default -> node(2).apply(request);
+        });
+        status(30_000, replica(1, "voter", 0), crowded);
+        assertThat(out.toString().contains("up, but full")).isEqualTo(isFull);
+    }
 }

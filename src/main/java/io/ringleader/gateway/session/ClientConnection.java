@@ -66,6 +66,10 @@ final class ClientConnection {
         lastInputNanos = nowNanos;
     }
 
+    boolean hasSent() {
+        return input.consumedBytes() > 0 || input.hasMore();
+    }
+
     long lastInputNanos() {
         return lastInputNanos;
     }

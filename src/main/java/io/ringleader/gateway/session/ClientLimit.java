@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -25,8 +26,8 @@ public final class ClientLimit {
     private static final Logger log = LoggerFactory.getLogger(ClientLimit.class);
 
     /**
-     * Maximal number of guests, which are connections beyond the limit for clients. If another guest connects, the
-     * oldest guest is disconnected. So idle guests cannot keep an operator out.
+     * Maximal number of guests, which are connections beyond the limit for clients. If another guest connects, an
+     * old guest is disconnected. So idle guests cannot keep an operator out.
      */
     static final int GUESTS_MAX = 8;
 
@@ -79,13 +80,22 @@ public final class ClientLimit {
         }
         guests.add(session);
         if (guests.size() - ofBackups.size() > GUESTS_MAX) {
-            OpenSession oldest = guests.stream()
-                    .filter(guest -> !ofBackups.contains(guest))
-                    .findFirst()
-                    .orElseThrow();
-            refuse(oldest);
-            oldest.end(true);
+            OpenSession evicted = guestToEvict();
+            refuse(evicted);
+            evicted.end(true);
         }
+    }
+
+    /**
+     * A guest that has sent nothing goes first, so clients that keep reconnecting do not evict a running command. The
+     * newer half of the guests stays, because their first command may be on its way.
+     */
+    private OpenSession guestToEvict() {
+        List<OpenSession> older = guests.stream()
+                .filter(guest -> !ofBackups.contains(guest))
+                .limit(GUESTS_MAX / 2 + 1)
+                .toList();
+        return older.stream().filter(guest -> !guest.hasSent()).findFirst().orElse(older.getFirst());
     }
 
     /** Called when a session receives a command of a backup, which keeps a connection open for each replica. */

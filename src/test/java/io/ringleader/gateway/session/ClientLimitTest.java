@@ -45,6 +45,28 @@ class ClientLimitTest {
     }
 
     @Test
+    void silentGuestsDoNotReplaceAGuestThatHasSentACommand() {
+        connect(CLIENTS_MAX);
+        TextClient operator = cluster.client(1);
+        operator.ask("stats settings");
+        connect(3 * ClientLimit.GUESTS_MAX);
+        assertThat(operator.isClosed()).isFalse();
+    }
+
+    /** Some libraries send "version" after they connect. */
+    @Test
+    void aNewGuestGetsTimeForItsFirstCommand() {
+        connect(CLIENTS_MAX);
+        for (int i = 0; i < ClientLimit.GUESTS_MAX; i++) {
+            cluster.client(1).ask("version");
+        }
+        TextClient operator = cluster.client(1);
+        cluster.runMillis(10);
+        connect(3);
+        assertThat(operator.ask("version")).startsWith("VERSION");
+    }
+
+    @Test
     void newGuestsDoNotReplaceTheConnectionsOfABackup() {
         connect(CLIENTS_MAX);
         List<TextClient> backup = List.of(cluster.client(1), cluster.client(1), cluster.client(1));
