@@ -47,6 +47,7 @@ final class Captures {
     private final Outside outside;
     private final Optional<String> login;
     private final String kind;
+    private final int openMillis;
     /**
      * Each attempt has another number. Suppose a follower lags behind: it knows the hold of the previous attempt, but lacks all
      * later writes. If both holds had the same number, the backup would read old items from this follower.
@@ -59,11 +60,13 @@ final class Captures {
      * configuration file do not name node 4 any more, so this command does not ask it.
      *
      * @param kind the last word of the request for a partition
+     * @param openMillis how long a replica may take to accept this request. A node whose disk hangs may never accept it
      */
-    Captures(Members members, Members.Found cluster, List<NodeReport> reports, String kind) {
+    Captures(Members members, Members.Found cluster, List<NodeReport> reports, String kind, int openMillis) {
         outside = members.outside();
         login = members.login();
         this.kind = kind;
+        this.openMillis = openMillis;
         holder = outside.random().nextInt(1, TransactionCommands.BACKUPS_END);
         Leaders leaders = new Leaders(reports);
         for (int each = 0; each < cluster.ring().partitions(); each++) {
@@ -72,6 +75,7 @@ final class Captures {
             sources.add(new ArrayDeque<>());
             cluster.nodes().stream()
                     .filter(node -> reports.stream()
+                            .filter(report -> report.id() == leader || !report.doesDiskHang())
                             .anyMatch(report -> report.id() == node.id() && report.hasReplica(partition)))
                     .forEach(node -> replicas.add(new Replica(partition, node, node.id() == leader)));
         }
@@ -238,14 +242,14 @@ final class Captures {
         try {
             connection = connect(node);
             Source source = new Source(replica.partition(), node, connection);
-            source.open(verb + replica.partition() + " " + holder + " " + kind);
+            source.open(verb + replica.partition() + " " + holder + " " + kind, openMillis);
             sources.get(replica.partition()).add(source);
         } catch (IOException e) {
             if (e instanceof SocketTimeoutException) {
                 silent.add(node);
             }
             NodeConnection.closeQuietly(connection);
-            throw e;
+            throw silent.contains(node) ? new IOException(node.name() + " does not answer", e) : e;
         }
     }
 

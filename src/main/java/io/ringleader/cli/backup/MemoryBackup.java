@@ -38,6 +38,9 @@ import java.util.TreeSet;
 final class MemoryBackup {
     private static final int PIECE_BYTES = 256 << 10;
 
+    /** A node whose disk hangs may still send its memory, unless the thread that sends it waits for the disk. */
+    private static final int HANGING_DISK_MILLIS = 4_000;
+
     private interface FileWork {
         void run() throws IOException;
     }
@@ -54,6 +57,9 @@ final class MemoryBackup {
     private final Set<Integer> undecided = new TreeSet<>();
     /** The applied index of each copied partition; the lower index if the partition was read twice. */
     private final SortedMap<Integer, Long> copied = new TreeMap<>();
+
+    /** The nodes that have not sent a partition in time, because their disks hang. */
+    private final Set<Integer> stuck = new TreeSet<>();
 
     private boolean hasWarned;
 
@@ -98,9 +104,10 @@ final class MemoryBackup {
      */
     boolean isOutdated(ReplicaReports after) {
         boolean hasHealed = after.areAllWritable() && !(before.areAllWritable() && after.areFilesGone());
-        // A node reports a working disk up to a second after its first write.
+        // A node reports a working disk up to a second after its first write. The copy may be of a replica that lags.
         boolean hasResumed = copied.keySet().stream()
-                .anyMatch(each -> !before.isWritable(each) && after.appliedIndex(each) > copied.get(each));
+                .anyMatch(each -> !before.isWritable(each)
+                        && after.appliedIndex(each) > Math.max(copied.get(each), before.appliedIndex(each)));
         return after.hasAllProcessesOf(before) && (hasHealed || hasResumed);
     }
 
@@ -143,7 +150,9 @@ final class MemoryBackup {
             NodeTarget node = cluster.nodes().get(before.nodes().indexOf(replica));
             try (NodeConnection connection = new NodeConnection(node, login, NodeConnection.LONG_TIMEOUT_MILLIS)) {
                 String request = "backup " + partition + (replica.writesByPage() ? " unordered" : " state");
-                long aheadMillis = numberAfter("STATE ", connection.ask(request));
+                connection.send(request + "\r\n");
+                requireProgress(replica, connection);
+                long aheadMillis = numberAfter("STATE ", connection.line());
                 copy(
                         new SnapshotDecoder(partition, cluster.ring().partitions(), new Pieces(connection)::read),
                         aheadMillis);
@@ -159,6 +168,15 @@ final class MemoryBackup {
             }
         }
         return false;
+    }
+
+    /** Without this check, each partition would cost a long timeout at each hanging disk. */
+    private void requireProgress(NodeReport node, NodeConnection connection) throws IOException {
+        if (node.doesDiskHang()
+                && connection.isQuiet(stuck.contains(node.id()) ? HANGING_DISK_MILLIS / 20 : HANGING_DISK_MILLIS)) {
+            stuck.add(node.id());
+            throw new IOException("its disk hangs");
+        }
     }
 
     /** If the partition has prepared transactions, the first call only notes its votes. */

@@ -50,12 +50,13 @@ record ReplicaReports(RingRecord ring, List<NodeReport> nodes) {
         return Math.min(ring.replicas(), ring.nodes().size());
     }
 
-    /** Returns the nodes that have a state of the partition, the most up-to-date first. */
+    /** Returns the nodes that have a state of the partition, the most up-to-date first. Among equals, hanging disks come last. */
     List<NodeReport> sources(int partition) {
         return nodes.stream()
                 .filter(node -> node.hasReplica(partition, replica -> replica.appliedIndex() > 0))
-                .sorted(Comparator.comparingLong(
-                        node -> -node.replicas().get(partition).appliedIndex()))
+                .sorted(Comparator.<NodeReport>comparingLong(
+                                node -> -node.replicas().get(partition).appliedIndex())
+                        .thenComparing(NodeReport::doesDiskHang))
                 .toList();
     }
 

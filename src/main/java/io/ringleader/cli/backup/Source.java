@@ -4,6 +4,7 @@ import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.loop.Reason;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 
 /** The connection on which a replica sends the items that it has captured for a backup. */
 final class Source {
@@ -32,8 +33,12 @@ final class Source {
     }
 
     /** Sends the request. The replica either captures its items now, or waits for the moment of the backup. */
-    void open(String request) throws IOException {
-        String line = connection.ask(request);
+    void open(String request, int timeoutMillis) throws IOException {
+        connection.send(request + "\r\n");
+        if (connection.isQuiet(timeoutMillis)) {
+            throw new SocketTimeoutException();
+        }
+        String line = connection.line();
         if (!line.equals("WAITING") && !takeHeader(line)) {
             throw new IOException(node.name() + " answers " + line);
         }
