@@ -1,8 +1,10 @@
 package io.ringleader.node.repartition;
 
+import static io.ringleader.node.repartition.StockedCluster.ABSENT;
 import static io.ringleader.node.repartition.StockedCluster.CLOSE;
 import static io.ringleader.node.repartition.StockedCluster.CUT;
 import static io.ringleader.node.repartition.StockedCluster.DRAIN;
+import static io.ringleader.node.repartition.StockedCluster.PAUSE;
 import static io.ringleader.node.repartition.StockedCluster.SWITCH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -94,9 +96,44 @@ class RepartitionStepsTest {
     void theMajorityFinishesWithoutADeadNode(String step) throws InterruptedException {
         StockedCluster cluster = new StockedCluster(3, 3);
         cluster.before(step, () -> cluster.crash(1));
-        assertThatThrownBy(cluster::repartition).hasMessageContaining("--without 1");
+        cluster.repartitionUntil(ABSENT);
+        assertThat(cluster.lines.getLast()).contains("waiting for node 1", "--without 1");
         assertThat(cluster.repartition(1).ring().partitions()).isEqualTo(8);
         cluster.requireService(cluster.client(2));
+    }
+
+    /** After 1 ms, the node is back before the command asks for the reports. */
+    @Tag("check")
+    @ParameterizedTest
+    @CsvSource({"3, Closing, 20000", "3, Waiting, 1", "3, Cutting, 90000", "3, Starting, 90000", "1, Cutting, 5000"})
+    void theCommandFinishesByItselfWhenAKilledNodeReturns(int replicas, String step, long downMillis)
+            throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, replicas);
+        cluster.before(step, () -> {
+            cluster.kill(1);
+            cluster.world().after(downMillis, () -> cluster.start(1));
+        });
+        assertThat(cluster.repartition().missed()).isEmpty();
+        cluster.requireHealth(8);
+    }
+
+    @Tag("long")
+    @Test
+    void theCommandWaitsTenMinutesForADeadNode() {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        cluster.before(CUT, () -> cluster.nodes().forEach(cluster::kill));
+        assertThat(cluster.millisOf(
+                        () -> assertThatThrownBy(cluster::repartition).hasMessageContaining("--without 1")))
+                .isBetween(600_000L, 610_000L);
+    }
+
+    @Test
+    void theCommandDoesNotWaitForANodeWhileAllPartitionsAreOpen() {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        cluster.before(PAUSE, () -> cluster.kill(3));
+        assertThat(cluster.millisOf(
+                        () -> assertThatThrownBy(cluster::repartition).hasMessageContaining("--without 3")))
+                .isLessThan(5_000);
     }
 
     @ParameterizedTest

@@ -35,6 +35,8 @@ public final class StockedCluster extends OneThreadCluster {
     public static final String CUT = "Cutting";
     public static final String SWITCH = "Starting";
     static final String REPAIR = "Placing";
+    /** Begins the line about a node for which the command waits. */
+    static final String ABSENT = "waiting";
 
     static final Closure EIGHT = new Closure(8, false);
 
@@ -73,18 +75,18 @@ public final class StockedCluster extends OneThreadCluster {
 
     Repartition command(Closure target, Optional<String> secret, Integer... without) {
         return new Repartition(
-                Members.of(file(ring()), new Terminal(this, 600_000)), secret, target, Set.of(without), this::onLine);
+                Members.of(file(ring()), new Terminal(this, 900_000)), secret, target, Set.of(without), this::onLine);
     }
 
     private void onLine(String line) {
         lines.add(line);
-        Optional.ofNullable(events.remove(line.split(" ", 2)[0])).ifPresent(Runnable::run);
+        Optional.ofNullable(events.remove(line.strip().split(" ", 2)[0])).ifPresent(Runnable::run);
     }
 
     public Repartition.Outcome repartition(Closure target, Integer... without) throws InterruptedException {
         Repartition command = command(target, config().peerSecret(), without);
         command.plan();
-        return command.carryOut();
+        return command.carryOutDespiteRestarts();
     }
 
     public Repartition.Outcome repartition(Integer... without) throws InterruptedException {
