@@ -37,6 +37,8 @@ final class DirectoryLock implements Closeable {
             isLocked = file.tryLock() != null;
         } catch (OverlappingFileLockException e) {
             // A replica in this process has the lock.
+        } catch (IOException e) {
+            throw DurableFiles.failure(directory.resolve(name), "locked", e);
         } finally {
             if (!isLocked) {
                 file.close();

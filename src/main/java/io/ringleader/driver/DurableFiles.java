@@ -4,12 +4,16 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /** Changes of files that survive a power loss. */
 final class DurableFiles {
@@ -19,13 +23,55 @@ final class DurableFiles {
     private DurableFiles() {}
 
     /** Syncs once. {@code Files.write} with {@code SYNC} would sync after each 8 KiB, and so delay the heartbeats. */
-    static void append(FileChannel channel, byte[] bytes) throws IOException {
-        withoutInterruptFlag(() -> {
-            for (int at = 0; at < bytes.length; ) {
-                at += channel.write(ByteBuffer.wrap(bytes, at, Math.min(WRITE_MAX_BYTES, bytes.length - at)));
+    static void append(Path file, FileChannel channel, byte[] bytes) throws IOException {
+        naming(
+                file,
+                "written",
+                () -> withoutInterruptFlag(() -> {
+                    for (int at = 0; at < bytes.length; ) {
+                        at += channel.write(ByteBuffer.wrap(bytes, at, Math.min(WRITE_MAX_BYTES, bytes.length - at)));
+                    }
+                    channel.force(true);
+                }));
+    }
+
+    /** Opens a stream whose failures name the file. */
+    static OutputStream output(Path file, boolean appends) throws IOException {
+        return Descriptors.await(() -> new FileOutputStream(file.toFile(), appends) {
+            @Override
+            public void write(byte[] bytes) throws IOException {
+                write(bytes, 0, bytes.length);
             }
-            channel.force(true);
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                naming(file, "written", () -> super.write(bytes, offset, length));
+            }
         });
+    }
+
+    /**
+     * Adds the path and the step to a failure of an open file. The JDK may say only "Invalid argument".
+     *
+     * @param step continues "cannot be", such as "synced"
+     */
+    static IOException failure(Path path, String step, IOException cause) {
+        String reason =
+                Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
+        return new IOException(
+                path + " cannot be " + step + ": " + reason
+                        + ". A replica needs a working disk with room, and a file system such as ext4 or XFS.",
+                cause);
+    }
+
+    private static void naming(Path path, String step, Task work) throws IOException {
+        try {
+            work.run();
+        } catch (ClosedChannelException e) {
+            throw e; // an interrupt is no fault of the file
+        } catch (IOException e) {
+            throw failure(path, step, e);
+        }
     }
 
     /** After a crash, the file has its whole old content or the whole content of the draft. */
@@ -49,7 +95,7 @@ final class DurableFiles {
 
     private static void sync(Path path, OpenOption mode) throws IOException {
         try (FileChannel channel = Descriptors.await(() -> FileChannel.open(path, mode))) {
-            withoutInterruptFlag(() -> channel.force(true));
+            naming(path, "synced", () -> withoutInterruptFlag(() -> channel.force(true)));
         }
     }
 

@@ -4,7 +4,6 @@ import static java.nio.file.StandardOpenOption.APPEND;
 
 import io.ringleader.raft.Durable;
 import java.io.BufferedOutputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -44,7 +43,7 @@ final class LogFile {
 
     /** Returns when the records are on disk. Call {@link #replace} once before, to cut off an incomplete block. */
     void append(List<? extends Durable> records) throws IOException {
-        DurableFiles.append(channel, nextBlock(records));
+        DurableFiles.append(file, channel, nextBlock(records));
         if (file.toFile().length() != length) { // a write to a deleted file succeeds, but a restart would not find it
             throw new IOException(file + " was deleted or replaced. Replace this replica by a new one.");
         }
@@ -55,8 +54,7 @@ final class LogFile {
         Path draft = file.resolveSibling("log.draft");
         salt = salts.nextLong();
         length = FILE_HEADER_BYTES;
-        try (OutputStream out =
-                new BufferedOutputStream(Descriptors.await(() -> new FileOutputStream(draft.toFile())))) {
+        try (OutputStream out = new BufferedOutputStream(DurableFiles.output(draft, false))) {
             out.write(new byte[FILE_HEADER_BYTES]);
             for (Durable record : records) {
                 out.write(nextBlock(List.of(record)));

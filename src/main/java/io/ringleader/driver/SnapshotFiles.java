@@ -7,7 +7,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -58,7 +57,7 @@ final class SnapshotFiles {
     void save(long index, Configuration configuration, StateMachine machine) throws IOException {
         Path draft = directory.resolve("snapshot.draft");
         CRC32C crc = new CRC32C();
-        try (OutputStream file = output(draft, false)) {
+        try (OutputStream file = DurableFiles.output(draft, false)) {
             file.write(new byte[HEADER_BYTES]);
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new CheckedOutputStream(file, crc)));
             byte[] voters = configuration.encode();
@@ -123,11 +122,11 @@ final class SnapshotFiles {
     }
 
     void beginIncoming() throws IOException {
-        output(incoming, false).close();
+        DurableFiles.output(incoming, false).close();
     }
 
     void appendIncoming(byte[] data) throws IOException {
-        try (OutputStream out = output(incoming, true)) {
+        try (OutputStream out = DurableFiles.output(incoming, true)) {
             out.write(data);
         }
     }
@@ -156,10 +155,6 @@ final class SnapshotFiles {
 
     private static InputStream input(Path file) throws IOException {
         return Descriptors.await(() -> new FileInputStream(file.toFile()));
-    }
-
-    private static OutputStream output(Path file, boolean appends) throws IOException {
-        return Descriptors.await(() -> new FileOutputStream(file.toFile(), appends));
     }
 
     private static DataInputStream open(Path file) throws IOException {

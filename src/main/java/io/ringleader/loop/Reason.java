@@ -4,6 +4,7 @@ import java.net.SocketTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -45,6 +46,9 @@ public final class Reason {
         }
         if (failure instanceof NoSuchFileException) {
             return "there is no such file or directory";
+        }
+        if (failure instanceof DirectoryNotEmptyException) {
+            return "this directory is not empty";
         }
         return failure instanceof NotDirectoryException
                 ? "this is no directory"

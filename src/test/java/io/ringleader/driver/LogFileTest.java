@@ -8,6 +8,7 @@ import io.ringleader.raft.Entry;
 import io.ringleader.raft.EntryType;
 import io.ringleader.raft.HardState;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -98,5 +99,14 @@ class LogFileTest {
         log.append(List.of(new Entry(1, 2, EntryType.COMMANDS, whole)));
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 1));
         assertThat(log.read()).hasSize(3);
+    }
+
+    @Test
+    void aFailedWriteNamesItsFile() throws IOException {
+        OutputStream closed = DurableFiles.output(file, true);
+        closed.close();
+        assertThatIOException()
+                .isThrownBy(() -> closed.write(new byte[1]))
+                .withMessageStartingWith(file + " cannot be written: ");
     }
 }

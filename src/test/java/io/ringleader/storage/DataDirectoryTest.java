@@ -11,7 +11,6 @@ import io.ringleader.storage.disk.CheckedText;
 import io.ringleader.storage.disk.DataDirectoryException;
 import io.ringleader.storage.disk.DiskFullException;
 import java.io.IOException;
-import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -119,7 +118,8 @@ class DataDirectoryTest {
         Path spare = Files.createDirectory(path().resolve("wal")).resolve("spare.tmp");
         Files.writeString(spare, "zeros");
         Files.createDirectories(path().resolve("identity.tmp/obstacle"));
-        assertThatThrownBy(() -> open("c", 1)).isInstanceOf(DirectoryNotEmptyException.class);
+        assertThatThrownBy(() -> open("c", 1))
+                .hasMessageEndingWith("identity.tmp cannot be deleted: this directory is not empty.");
         assertThat(spare).doesNotExist();
     }
 

@@ -216,8 +216,8 @@ public final class BackupCommand extends Subcommand {
         try {
             new FileDisk(target.toAbsolutePath().getParent()).syncDirectory("");
         } catch (IOException e) {
-            err().println("WARNING: after a power cut, the backup may be called " + unfinished
-                    + ", because its directory cannot be synced: " + Reason.of(e) + ".");
+            err().println("WARNING: after a power cut, the backup may be called " + unfinished + ", because "
+                    + Reason.of(e));
         }
     }
 

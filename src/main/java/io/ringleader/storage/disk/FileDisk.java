@@ -99,9 +99,9 @@ public final class FileDisk implements Disk {
         } catch (NoSuchFileException | NotDirectoryException none) {
             return List.of();
         } catch (DirectoryIteratorException failure) {
-            throw failure.getCause();
+            throw failed(directory, "listed", failure.getCause());
         } catch (IOException failure) {
-            throw notOpened(failure, directory);
+            throw failed(directory, "listed", notOpened(failure, directory));
         } finally {
             calls.end(call);
         }
@@ -123,6 +123,8 @@ public final class FileDisk implements Disk {
                     new Stamp(key, file.size(), file.lastModifiedTime().to(TimeUnit.NANOSECONDS)));
         } catch (NoSuchFileException absent) {
             return Optional.empty();
+        } catch (IOException failure) {
+            throw failed(path, "examined", failure);
         }
     }
 
@@ -131,7 +133,7 @@ public final class FileDisk implements Disk {
         try {
             Files.createDirectories(resolveToChange(directory), PrivateFiles.DIRECTORY);
         } catch (IOException failure) {
-            throw translated(failure, directory, 0);
+            throw failed(directory, "created", translated(failure, directory, 0));
         }
     }
 
@@ -148,7 +150,7 @@ public final class FileDisk implements Disk {
                     0,
                     true);
         } catch (IOException failure) {
-            throw notOpened(translated(failure, path, 0), path);
+            throw failed(path, "created", notOpened(translated(failure, path, 0), path));
         } finally {
             calls.end(call);
         }
@@ -170,7 +172,7 @@ public final class FileDisk implements Disk {
             FileChannel channel = FileChannel.open(file, options);
             return new File(path, channel, channel.size(), false);
         } catch (IOException failure) {
-            throw notOpened(failure, path);
+            throw failed(path, "opened", notOpened(failure, path));
         }
     }
 
@@ -186,7 +188,7 @@ public final class FileDisk implements Disk {
         } catch (AtomicMoveNotSupportedException otherDevice) {
             throw new OtherDeviceException(describe(from), describe(to));
         } catch (IOException failure) {
-            throw translated(failure, to, 0);
+            throw failed(from, "renamed to " + describe(to), translated(failure, to, 0));
         } finally {
             calls.end(call);
         }
@@ -206,6 +208,8 @@ public final class FileDisk implements Disk {
         long call = calls.begin();
         try {
             Files.delete(resolveToChange(path));
+        } catch (IOException failure) {
+            throw failed(path, "deleted", failure);
         } finally {
             calls.end(call);
         }
@@ -213,7 +217,11 @@ public final class FileDisk implements Disk {
 
     @Override
     public void discard(String path) throws IOException {
-        deletion.delete(resolveToChange(path));
+        try {
+            deletion.delete(resolveToChange(path));
+        } catch (IOException failure) {
+            throw failed(path, "deleted", failure);
+        }
     }
 
     @Override
@@ -230,6 +238,8 @@ public final class FileDisk implements Disk {
             } finally {
                 calls.end(call);
             }
+        } catch (IOException failure) {
+            throw failed(directory, "synced", failure);
         }
     }
 
@@ -267,6 +277,11 @@ public final class FileDisk implements Disk {
             throw new IllegalArgumentException("The path " + path + " leaves the data directory " + root + ".");
         }
         return resolved;
+    }
+
+    /** A {@link DiskFullException} already names its path. Without a file descriptor, Java may also be unable to load a class. */
+    private IOException failed(String path, String step, IOException failure) {
+        return failure instanceof DiskFullException ? failure : FileFailure.of(resolve(path), step, failure);
     }
 
     /**
@@ -360,7 +375,11 @@ public final class FileDisk implements Disk {
 
         @Override
         public long size() throws IOException {
-            return channel.size();
+            try {
+                return channel.size();
+            } catch (IOException failure) {
+                throw failed(path, "examined", failure);
+            }
         }
 
         @Override
@@ -373,11 +392,7 @@ public final class FileDisk implements Disk {
                 try {
                     count = channel.read(target, position + total);
                 } catch (IOException failure) {
-                    // the message of the operating system does not name the file
-                    throw new IOException(
-                            describe(path) + " cannot be read at offset " + (position + total) + ": "
-                                    + failure.getMessage() + ". Check the disk.",
-                            failure);
+                    throw failed(path, "read at offset " + (position + total), failure);
                 } finally {
                     target.limit(limit);
                 }
@@ -401,7 +416,7 @@ public final class FileDisk implements Disk {
                     at += channel.write(source, at);
                     sizeBytes = Math.max(sizeBytes, at);
                 } catch (IOException failure) {
-                    throw translated(failure, path, source.remaining());
+                    throw failed(path, "written", translated(failure, path, source.remaining()));
                 } finally {
                     calls.end(call);
                     source.limit(limit);
@@ -416,6 +431,8 @@ public final class FileDisk implements Disk {
                 sizeChanged = true;
                 channel.truncate(size);
                 sizeBytes = Math.min(sizeBytes, size);
+            } catch (IOException failure) {
+                throw failed(path, "truncated", failure);
             } finally {
                 calls.end(call);
             }
@@ -427,7 +444,7 @@ public final class FileDisk implements Disk {
             try {
                 channel.force(sizeChanged);
             } catch (IOException failure) {
-                throw translated(failure, path, 0);
+                throw failed(path, "synced", translated(failure, path, 0));
             } finally {
                 calls.end(call);
             }
@@ -436,7 +453,11 @@ public final class FileDisk implements Disk {
 
         @Override
         public void close() throws IOException {
-            channel.close();
+            try {
+                channel.close();
+            } catch (IOException failure) {
+                throw failed(path, "closed", failure);
+            }
         }
     }
 }

@@ -13,6 +13,7 @@ import io.ringleader.storage.snapshot.SnapshotFilesTest;
 import io.ringleader.storage.wal.LogHistory;
 import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -74,6 +75,33 @@ class FileDiskTest {
         file.close();
         assertFails(
                 () -> file.read(17, ByteBuffer.allocate(1)), IOException.class, "broken cannot be read at offset 17");
+    }
+
+    /** Like some network file systems for a directory, Linux refuses to sync a pipe with EINVAL. */
+    @Test
+    void aDirectoryThatCannotBeSyncedIsNamedWithARemedy() throws Exception {
+        Path pipe = root.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        try (var _ = new RandomAccessFile(pipe.toFile(), "rw")) { // otherwise the reader would wait for a writer
+            assertThatThrownBy(() -> disk.syncDirectory("pipe"))
+                    .hasMessageStartingWith(pipe + " cannot be synced: ")
+                    .hasMessageContaining("such as ext4 or XFS");
+        }
+    }
+
+    @Test
+    void eachFailedCallNamesItsPathAndItsStep() throws IOException {
+        DiskFile file = disk.create("a");
+        file.close();
+        assertFails(() -> file.write(0, ByteBuffer.allocate(1)), IOException.class, "/a cannot be written: ");
+        assertFails(() -> file.truncate(0), IOException.class, "/a cannot be truncated: ");
+        assertFails(file::sync, IOException.class, "/a cannot be synced: ");
+        assertFails(file::size, IOException.class, "/a cannot be examined: ");
+        assertFails(() -> disk.create("a/b"), IOException.class, "/a/b cannot be created: ");
+        assertFails(() -> disk.open("a/b"), IOException.class, "/a/b cannot be opened: ");
+        assertFails(() -> disk.rename("a", "a/b"), IOException.class, "/a cannot be renamed to " + root + "/a/b: ");
+        assertFails(() -> disk.delete("a/b"), IOException.class, "/a/b cannot be deleted: ");
     }
 
     @Test
