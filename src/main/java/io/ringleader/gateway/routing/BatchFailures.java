@@ -10,11 +10,13 @@ import java.util.List;
 /** Gives errors to the handlers of commands that have timed out, that were refused, or that their clients have given up. */
 final class BatchFailures {
     private final DetourTable routes;
+    private final LeaderSearch leaders;
     private final Clock clock;
     private final RouterSettings settings;
 
-    BatchFailures(DetourTable routes, Clock clock, RouterSettings settings) {
+    BatchFailures(DetourTable routes, LeaderSearch leaders, Clock clock, RouterSettings settings) {
         this.routes = routes;
+        this.leaders = leaders;
         this.clock = clock;
         this.settings = settings;
     }
@@ -57,7 +59,7 @@ final class BatchFailures {
         for (Batch batch : queue.late(nowNanos)) {
             require(!queue.write || batch.attempts.count == 0, "a waiting batch of writes was never sent");
             queue.sealed.remove(batch);
-            failAll(batch, "earlier commands for it are still waiting (" + reason + ")");
+            failAll(batch, causeOfTimeout(queue, "earlier commands for it are still waiting (" + reason + ")"));
         }
     }
 
@@ -66,8 +68,13 @@ final class BatchFailures {
         for (BatchSplitter.Command late : queue.deferred.takeLate(nowNanos, settings)) {
             failAll(
                     BatchSplitter.batchOf(queue, List.of(late), settings),
-                    "earlier commands for it are still waiting (" + reason + ")");
+                    causeOfTimeout(queue, "earlier commands for it are still waiting (" + reason + ")"));
         }
+    }
+
+    /** Suppose two of three nodes hang: the last attempt may have gone to the only living node, which is not to blame. */
+    String causeOfTimeout(PartitionQueue queue, String lastError) {
+        return leaders.lacksMajority(queue.partition) ? "no majority of its replicas answers " + subject() : lastError;
     }
 
     void failInFlight(Batch batch, String reason) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.IntPredicate;
 
 /**
  * Knows the leader of each partition, and chooses the node that gets the next copy of a batch. This class sends nothing.
@@ -64,6 +65,17 @@ public final class LeaderSearch {
             routes.onLeaderForgotten(partition, leaders[partition]);
         }
         leaders[partition] = leader;
+    }
+
+    /**
+     * Returns whether this gateway reaches neither a majority of the replicas nor a leader. A proxy behind a tunnel may have
+     * only a link to the leader.
+     */
+    boolean lacksMajority(int partition) {
+        IntPredicate isReached = node -> routes.reaches(node) || routes.via(node) != ServerIds.NO_NODE;
+        List<Integer> replicas = routes.ring().replicas(partition);
+        boolean hasLeader = leaders[partition] != ServerIds.NO_NODE && isReached.test(leaders[partition]);
+        return !hasLeader && 2 * replicas.stream().filter(isReached::test).count() <= replicas.size();
     }
 
     /** Called when the last target has served the batch. Later batches take the same way. */

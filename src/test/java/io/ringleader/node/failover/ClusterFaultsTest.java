@@ -121,9 +121,7 @@ class ClusterFaultsTest {
         cluster.runUntil(() -> reads.size() + writes.size() == 200, 3_100, "all is answered");
         assertThat(cluster.nowMillis() - began).isBetween(2_900L, 3_100L);
         String where = ": partition \\d \\(replicas on nodes \\[\\d, \\d, \\d]\\) cannot be served, ";
-        String why = "node \\d (does not lead|is unreachable)";
-        String reason =
-                where + "(" + why + "|earlier commands for it (are still waiting|took too long) \\(" + why + "\\))";
+        String reason = where + "no majority of its replicas answers this node";
         assertThat(reads).allMatch(text -> text.matches("SERVER_ERROR not read" + reason));
         assertThat(writes).allMatch(text -> text.matches("SERVER_ERROR not applied" + reason));
         cluster.start(2);

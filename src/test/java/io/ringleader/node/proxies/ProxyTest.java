@@ -88,6 +88,26 @@ class ProxyTest {
         }
     }
 
+    @Tag("check")
+    @ParameterizedTest
+    @CsvSource({"1, 1", "1, 2", "1, 3", "16, 1"})
+    void whileTwoOfThreeNodesHangEachErrorSaysThatThereIsNoMajority(int partitions, int living) {
+        OneThreadCluster cluster = allowing(1, options -> options.partitions = partitions);
+        SimProxy proxy = new SimProxy(cluster, 1).awaitReady();
+        cluster.nodes().stream().filter(node -> node != living).forEach(node -> cluster.pause(node, 60_000));
+        List<String> errors = new ArrayList<>();
+        for (int i = 0; i < 48; i++) {
+            proxy.client().send(i % 2 == 0 ? "get key" + i : TextClient.set("key" + i, 0, "v"), errors::add);
+            cluster.runMillis(100);
+        }
+        cluster.runUntil(() -> errors.size() == 48, 10_000, "all commands fail");
+
+        assertThat(errors)
+                .filteredOn(error -> error.contains("cannot be served"))
+                .hasSizeGreaterThan(10)
+                .allMatch(error -> error.endsWith("no majority of its replicas answers this proxy"));
+    }
+
     @Test
     void aConnectionSurvivesTheRestartOfASingleNode() {
         OneThreadCluster cluster = allowing(3, options -> options.nodes = 1);
