@@ -6,6 +6,7 @@ import io.ringleader.cli.kubernetes.Observed.Pod;
 import io.ringleader.cli.kubernetes.Observed.StatefulSet;
 import io.ringleader.config.RingRecord;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -167,11 +168,18 @@ record Release(Api api, Names names, boolean readsZones, InstantSource clock) {
                 .map(found -> new Machine(name, found.text("metadata", "labels", ZONE)));
     }
 
+    /** A page of a filtered list may be empty although later pages have machines. */
     boolean hasMachineOutside(String zone) throws IOException, InterruptedException {
-        return !api.get("/api/v1/nodes?limit=1&labelSelector=" + ZONE + "," + ZONE + "!%3D" + zone)
-                .at("items")
-                .elements()
-                .isEmpty();
+        String list = "/api/v1/nodes?limit=1&labelSelector=" + ZONE + "," + ZONE + "!%3D" + zone;
+        Tree page = api.get(list);
+        while (page.at("items").elements().isEmpty()) {
+            String token = page.text("metadata", "continue");
+            if (token.isEmpty()) {
+                return false;
+            }
+            page = api.get(list + "&continue=" + URLEncoder.encode(token, StandardCharsets.UTF_8));
+        }
+        return true;
     }
 
     void delete(Pod pod) throws IOException, InterruptedException {

@@ -11,10 +11,13 @@ import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ApiTest {
     private HttpServer server;
@@ -52,5 +55,21 @@ class ApiTest {
     void aForbiddenObjectDoesNotCountAsMissing() throws Exception {
         assertThat(api.find("/404")).isEmpty();
         assertThatThrownBy(() -> api.find("/403")).hasMessageContaining("with 403");
+    }
+
+    /** The API server filters a page after it has read the page, so any page may be empty. */
+    @ParameterizedTest
+    @CsvSource({"'{}', true", "'', false"})
+    void theSearchForAMachineContinuesAfterAnEmptyPage(String machines, boolean isFound) throws Exception {
+        server.createContext("/api/v1/nodes", exchange -> {
+            String body = exchange.getRequestURI().getRawQuery().endsWith("&continue=a%2Bb%3D")
+                    ? "{\"items\": [" + machines + "]}"
+                    : "{\"metadata\": {\"continue\": \"a+b=\"}, \"items\": []}";
+            exchange.sendResponseHeaders(200, body.length());
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        Release release = new Release(api, null, true, InstantSource.system());
+        assertThat(release.hasMachineOutside("zone-1")).isEqualTo(isFound);
     }
 }
