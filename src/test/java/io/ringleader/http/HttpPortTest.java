@@ -208,7 +208,12 @@ class HttpPortTest {
     @Test
     void aSilentConnectionIsClosed() throws IOException {
         try (Socket silent = begin("");
-                Socket slow = begin("GET /")) {
+                Socket slow = begin("GET /");
+                Socket answered = begin("GET /livez HTTP/1.1|Host: a||")) {
+            answered.setSoTimeout((int) SOON.toMillis());
+            assertThat(answered.getInputStream().readAllBytes())
+                    .asString(StandardCharsets.UTF_8)
+                    .startsWith("HTTP/1.1 200 ");
             for (Socket socket : List.of(silent, slow)) {
                 socket.setSoTimeout((int) SOON.toMillis());
                 assertThat(socket.getInputStream().read()).isEqualTo(-1);
