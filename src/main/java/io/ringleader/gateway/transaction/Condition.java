@@ -18,6 +18,9 @@ sealed interface Condition {
     /** @param item the result of a fetch of the key */
     boolean holds(ResultReader item);
 
+    /** Returns all parts of the condition apart from its key. Conditions with equal terms hold for the same items. */
+    List<?> terms();
+
     default boolean needsValue() {
         return false;
     }
@@ -48,6 +51,11 @@ sealed interface Condition {
         public boolean holds(ResultReader item) {
             return item.code() == Result.MISS ? exists : !exists || item.cas() != cas;
         }
+
+        @Override
+        public List<?> terms() {
+            return List.of(exists, cas);
+        }
     }
 
     /**
@@ -64,6 +72,11 @@ sealed interface Condition {
                     !part.has(Part.ABSENT) && !(part.has(Part.CAS) && part.cas == 0),
                     part.cas,
                     part.has(Part.UPDATE) && part.op == Op.DECR ? part.delta : 0);
+        }
+
+        @Override
+        public List<?> terms() {
+            return List.of(mayBeMissing, mayExist, cas, least);
         }
 
         @Override

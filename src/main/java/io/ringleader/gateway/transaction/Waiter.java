@@ -40,7 +40,7 @@ public final class Waiter {
     private final TransactionPlan plan;
 
     /** One place for the failing condition, and one for the name. Empty during an attempt. */
-    private final List<KeyWatch.Place> places = new ArrayList<>(2);
+    private final List<WaitingLine.Place> places = new ArrayList<>(2);
 
     /** Holds if the key of the name has changed since this waiter last saw it. Null without a name. */
     private Condition nameChanged;
@@ -105,7 +105,7 @@ public final class Waiter {
         if (places.isEmpty()) {
             return;
         }
-        if (hasAttempted || places.stream().allMatch(place -> place.hasFailed || (place.hasHeld && !keepsTurn))) {
+        if (hasAttempted || places.stream().allMatch(place -> place.hasFailed() || (place.hasHeld() && !keepsTurn))) {
             onVerdict(Vote.NO, null);
         } else if (all.isPaused()) {
             all.afterPause(() -> end(keepsTurn));
@@ -203,7 +203,7 @@ public final class Waiter {
     }
 
     private void leavePlaces() {
-        places.forEach(KeyWatch.Place::leave);
+        places.forEach(WaitingLine.Place::leave);
         places.clear();
     }
 }
