@@ -27,7 +27,6 @@ import java.util.zip.CheckedOutputStream;
 final class SnapshotFiles {
     private static final byte FORMAT = 1;
     private static final int HEADER_BYTES = 5;
-    private static final int CHUNK_BYTES = 1 << 20;
     private static final String PREFIX = "snapshot-";
 
     record Chunk(byte[] data, boolean isLast) {}
@@ -107,11 +106,11 @@ final class SnapshotFiles {
      * Returns nothing if the program has no free file descriptor; Raft asks again after a timeout. Suppose the chunk is for a follower
      * that is down: a leader that waited here would stop a healthy majority.
      */
-    Optional<Chunk> readChunk(long index, long offset) throws IOException {
+    Optional<Chunk> readChunk(long index, long offset, int maxBytes) throws IOException {
         long size = sizeBytes(index);
         try (InputStream in = new FileInputStream(fileOf(index).toFile())) {
             in.skipNBytes(Math.min(offset, size));
-            byte[] data = in.readNBytes(CHUNK_BYTES);
+            byte[] data = in.readNBytes(maxBytes);
             return Optional.of(new Chunk(data, offset + data.length >= size));
         } catch (FileNotFoundException e) {
             if (Files.isReadable(fileOf(index))) { // this check needs no descriptor

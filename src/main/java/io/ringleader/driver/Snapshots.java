@@ -3,6 +3,7 @@ package io.ringleader.driver;
 import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.Message.InstallSnapshot;
+import io.ringleader.raft.Progress;
 import io.ringleader.raft.Raft;
 import io.ringleader.raft.SnapshotPoint;
 import java.io.IOException;
@@ -15,6 +16,9 @@ final class Snapshots {
 
     /** While a follower receives a snapshot, the next snapshot waits until the log is this many times as long. */
     private static final int DELAY_FACTOR = 4;
+
+    private static final int CHUNK_MIN_BYTES = 1 << 20;
+    private static final int CHUNK_MAX_BYTES = Frame.MAX_BYTES / 2;
 
     /** Two leaders may have different files for one snapshot, so a new term begins a new transfer. */
     private record Transfer(long term, SnapshotPoint snapshot) {}
@@ -52,7 +56,7 @@ final class Snapshots {
 
     void takeIfDue(long nowNanos) {
         long index = raft.lastApplied();
-        long dueBytes = Math.max(logBytes, lastFileBytes / 2);
+        long dueBytes = dueBytes();
         if (isSaving
                 || raft.logBytesAfterSnapshot() < dueBytes
                 || index <= raft.snapshot().index()) {
@@ -68,7 +72,7 @@ final class Snapshots {
         Task saved = () -> {
             isSaving = false;
             if (index > raft.snapshot().index()) { // otherwise the leader has sent a newer snapshot meanwhile
-                raft.snapshotTaken(index, logBytes / 4);
+                raft.snapshotTaken(index, isNeededByFollower(index) ? DELAY_FACTOR * dueBytes : logBytes / 4);
             }
         };
         applyThread.add(
@@ -77,6 +81,18 @@ final class Snapshots {
                     raftThread.add(saved, 0);
                 },
                 0);
+    }
+
+    /** Returns the length of the log at which a snapshot is due. */
+    private long dueBytes() {
+        return Math.max(logBytes, lastFileBytes / 2);
+    }
+
+    /** Suppose a follower has just installed the previous snapshot: without the entries since then, it would need another. */
+    private boolean isNeededByFollower(long index) {
+        return raft.followers().stream()
+                .anyMatch(follower ->
+                        follower.sync() == Progress.State.REPLICATE && raft.matchIndex(follower.server()) < index);
     }
 
     /** Call this when the log on disk names a new snapshot. The apply thread first loads the files that it needs. */
@@ -92,12 +108,21 @@ final class Snapshots {
 
     void send(Effects.ChunkToSend wanted, Consumer<Frame> network) throws IOException {
         if (wanted.snapshot().equals(raft.snapshot())) {
-            files.readChunk(wanted.snapshot().index(), wanted.offset())
+            files.readChunk(wanted.snapshot().index(), wanted.offset(), chunkBytes(wanted.offset()))
                     .map(chunk -> new Frame.OfRaft(wanted.message(raft.id(), chunk.data(), chunk.isLast())))
                     .ifPresent(network);
         } else {
             raft.reconnected(wanted.to()); // this snapshot is gone, so begin again with the newest one
         }
+    }
+
+    /**
+     * A transfer has one chunk in flight, and must end before the next snapshot. So once that snapshot is due, the transfer
+     * must have sent twice as much as clients have written since then.
+     */
+    private int chunkBytes(long offset) {
+        long overdueBytes = raft.logBytesAfterSnapshot() - dueBytes();
+        return Math.clamp(2 * overdueBytes - offset, CHUNK_MIN_BYTES, CHUNK_MAX_BYTES);
     }
 
     /** Steps 2 to 5 of Figure 13. */

@@ -63,7 +63,7 @@ class FormatsTest {
     void everyFlippedBitOfASnapshotIsNoticed() throws IOException {
         SnapshotFiles files = new SnapshotFiles(directory);
         files.save(7, VOTERS, new Blobs());
-        byte[] whole = files.readChunk(7, 0).orElseThrow().data();
+        byte[] whole = files.readChunk(7, 0, 1 << 20).orElseThrow().data();
         for (int at = 0; at < whole.length; at++) {
             byte[] damaged = whole.clone();
             damaged[at] ^= 1;
