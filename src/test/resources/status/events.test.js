@@ -111,3 +111,12 @@ test('an election of a new cluster is listed last despite its low term', () => {
   role(60000, 3, 'leader', 0, 1);
   assert.deepEqual(steps(), ['1 leader 0', '3 leader 0']);
 });
+
+test('a repartition is listed once, and its elections are new although their terms are not', () => {
+  const reason = 'a repartition has created the partition';
+  remembers(2000, 1, won(1000, 1, [0], 2, 'start'));
+  remembers(60100, 2, won(60050, 2, [1], 2, reason));
+  page.run().hear({ node: 1, past: [], events: [won(60000, 1, [0], 2, reason)] });
+  role(70000, 1, 'leader', 0, 3);
+  assert.deepEqual(steps(), ['1 leader 0', '0 repartitioned', '1 leader 0', '2 leader 1', '1 leader 0']);
+});

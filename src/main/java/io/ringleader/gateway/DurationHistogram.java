@@ -2,6 +2,7 @@ package io.ringleader.gateway;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A histogram of durations. Adding a duration allocates nothing. This class is not thread-safe: other loops get copies.
@@ -31,6 +32,8 @@ public final class DurationHistogram {
     public static final List<Double> BOUNDS_SECONDS =
             Arrays.stream(BOUNDS_NANOS).mapToObj(nanos -> nanos / 1e9).toList();
 
+    public static final int BUCKETS = BOUNDS_NANOS.length + 1;
+
     /**
      * @param counts the number of durations in each bucket: one bucket for each of {@link #BOUNDS_SECONDS}, and one for
      *     all longer durations. Each duration is in one bucket only
@@ -39,23 +42,32 @@ public final class DurationHistogram {
         public long total() {
             return counts.stream().mapToLong(Long::longValue).sum();
         }
+
+        /** Returns the durations that were added after the earlier copy. */
+        public Histogram since(Histogram earlier) {
+            return new Histogram(
+                    IntStream.range(0, BUCKETS)
+                            .mapToObj(bucket -> counts.get(bucket) - earlier.counts.get(bucket))
+                            .toList(),
+                    sumSeconds - earlier.sumSeconds);
+        }
     }
 
-    private final long[] counts = new long[BOUNDS_NANOS.length + 1];
+    private final long[] counts = new long[BUCKETS];
     private long sumNanos;
 
     public void add(long nanos) {
-        add(nanos, 1);
-    }
-
-    /** Adds the same duration several times. */
-    public void add(long nanos, int times) {
         int bucket = 0;
         while (bucket < BOUNDS_NANOS.length && nanos > BOUNDS_NANOS[bucket]) {
             bucket++;
         }
-        counts[bucket] += times;
-        sumNanos += nanos * times;
+        counts[bucket]++;
+        sumNanos += nanos;
+    }
+
+    public void addAll(Histogram other) {
+        Arrays.setAll(counts, bucket -> counts[bucket] + other.counts.get(bucket));
+        sumNanos += Math.round(other.sumSeconds * 1e9);
     }
 
     public Histogram copy() {

@@ -6,12 +6,14 @@ import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
@@ -27,6 +29,7 @@ final class RemoteFeed implements Runnable {
     private static final long PAUSE_MILLIS = 250;
     private static final int LINE_MAX_BYTES = 1 << 20;
     private static final String EVENT = "data: ";
+    private static final String CLOSED = "it has closed the connection";
 
     private record Down(int node, String down) {}
 
@@ -69,13 +72,31 @@ final class RemoteFeed implements Runnable {
             }
         } catch (SocketTimeoutException e) {
             return "it does not answer";
+        } catch (ConnectException e) {
+            return "its HTTP port is closed";
+        } catch (UnknownHostException e) {
+            return "its host name is unknown";
         } catch (IOException | URISyntaxException e) {
             return Reason.of(e);
         }
     }
 
     private String passOn(HttpURLConnection connection) throws IOException {
-        try (InputStream in = new BufferedInputStream(connection.getInputStream())) {
+        connection.connect();
+        try {
+            int status = connection.getResponseCode();
+            return status == HttpURLConnection.HTTP_OK
+                    ? passOnLines(connection.getInputStream())
+                    : "its HTTP port answers with status " + status;
+        } catch (SocketTimeoutException e) {
+            throw e;
+        } catch (IOException e) {
+            return CLOSED; // Java says "Premature EOF" or "Connection reset"
+        }
+    }
+
+    private String passOnLines(InputStream body) throws IOException {
+        try (InputStream in = new BufferedInputStream(body)) {
             ByteArrayOutputStream line = new ByteArrayOutputStream();
             for (int next = in.read(); next >= 0 && page.isOpen(); next = in.read()) {
                 if (next == '\n') {
@@ -87,7 +108,7 @@ final class RemoteFeed implements Runnable {
                     line.write(next);
                 }
             }
-            return "it has closed the connection";
+            return CLOSED;
         }
     }
 

@@ -9,7 +9,7 @@ const TOGETHER_MILLIS = 1500;
 const REMEMBERED_MILLIS = 15000;
 const EVENT_TEXTS = {
   leader: 'Node # leads', candidate: 'Node # stands for election', down: 'Node # is down', up: 'Node # is back',
-  moving: 'Replicas are moving', moved: 'All replicas have moved',
+  moving: 'Replicas are moving', moved: 'All replicas have moved', repartitioned: 'The cluster was repartitioned',
 };
 
 class EventLog {
@@ -26,9 +26,23 @@ class EventLog {
     (same ?? this.addLine(at, kind, node)).reason ||= reason;
   }
 
+  /** Each new partition reports the repartition with its first election. The line gets the time of the earliest report. */
+  tellRepartition(at) {
+    const same = this.lines.find((line) => line.kind === 'repartitioned' && Math.abs(at - line.at) < REMEMBERED_MILLIS);
+    if (!same || at < same.at) {
+      this.lines = this.lines.filter((line) => line !== same);
+      this.addLine(at, 'repartitioned', 0);
+    }
+  }
+
+  /** Terms begin again with a repartition, so the terms before it say nothing about the terms after it. */
+  isAcrossRepartition(line, at) {
+    return this.lines.some((each) => each.kind === 'repartitioned' && (line.at < each.at) !== (at < each.at));
+  }
+
   /** Partition and term identify an election. A line has the simultaneous elections of one node, but only one for each partition. */
   tellElection(at, kind, node, { partition, term, reason }) {
-    const own = this.lines.filter((line) => line.node === node && line.kind === kind);
+    const own = this.lines.filter((line) => line.node === node && line.kind === kind && !this.isAcrossRepartition(line, at));
     let line = own.find((each) => each.terms[partition] === term);
     if (line && line.at - at >= TOGETHER_MILLIS) { // this line is from a node that has learned of the election late, after a restart
       this.removeFromLine(line, partition);
@@ -52,7 +66,7 @@ class EventLog {
    */
   placeOf(at, kind, partition, term) {
     const order = this.lines.map((line) => {
-      if (!line.terms[partition]) {
+      if (!line.terms[partition] || this.isAcrossRepartition(line, at)) {
         return 0;
       }
       if (line.terms[partition] === term) {

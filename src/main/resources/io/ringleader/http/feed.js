@@ -36,7 +36,10 @@ class Feed {
   connect() {
     this.dueAt = this.clock() + CONNECTING_MILLIS;
     this.source = this.open(this.addresses[this.position] + '/events/all');
-    this.source.onerror = () => this.leave();
+    this.source.onerror = () => {
+      this.leave();
+      this.look(); // the timers of a hidden tab may wait for a minute
+    };
     this.source.onmessage = (message) => {
       this.dueAt = this.clock() + MUTE_MILLIS;
       this.onMessage(JSON.parse(message.data), this.clock());

@@ -330,7 +330,7 @@ class HttpPortTest {
                 next(page, "data: {\"node\":" + node + ",\"cluster\":\"");
             }
             ports.remove(2).close();
-            next(page, "data: {\"node\":2,\"down\":\"");
+            assertThat(next(page, "data: {\"node\":2,\"down\":\"")).contains("it has closed the connection");
             ports.put(2, open(nodes.get(1)));
             next(page, "data: {\"node\":2,\"cluster\":\"");
         }

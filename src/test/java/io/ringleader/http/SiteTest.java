@@ -97,6 +97,33 @@ class SiteTest {
         cluster.get(leader, "/metrics", 200);
     }
 
+    /** Soon after the start, the first leaders hand over to the preferred leaders. */
+    @Test
+    void nodesStayCaughtUpDuringAHandover() {
+        cluster.runMillis(500);
+        cluster.runUntil(this::isAnyRaftBehind, 30_000, "a handover begins a new term");
+        cluster.nodes().forEach(node -> cluster.stallLoop(node, "log", 200));
+
+        for (int node : cluster.nodes()) {
+            assertThat(cluster.get(node, "/caughtupz", 200)).isEqualTo("caught up\n");
+        }
+        assertThat(isAnyRaftBehind()).isTrue();
+    }
+
+    private boolean isAnyRaftBehind() {
+        return cluster.nodes().stream()
+                .flatMap(node -> cluster.rafts(node).values().stream())
+                .anyMatch(raft -> !raft.isCaughtUp());
+    }
+
+    @Test
+    void aReplicaTellsItsItems() {
+        cluster.set(1, "a", "1");
+        cluster.runMillis(200);
+        assertThat(cluster.facts(1).replicas())
+                .allMatch(replica -> replica.items() == (replica.partition() == cluster.partitionOf("a") ? 1 : 0));
+    }
+
     @Test
     void unknownPathsAreNotFound() {
         assertThat(cluster.get(1, "/../etc/passwd", 404)).startsWith("There are only /,");

@@ -62,6 +62,14 @@ final class StatusReader implements BeforeEachCallback, AfterEachCallback {
         browser.drawn();
     }
 
+    void hide() throws InterruptedException {
+        browser.hide();
+    }
+
+    void useDarkMode() throws InterruptedException {
+        browser.dark(true);
+    }
+
     // ---- reading
 
     void awaitBanner(String pattern) {

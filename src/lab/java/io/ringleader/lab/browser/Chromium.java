@@ -203,6 +203,12 @@ public final class Chromium implements AutoCloseable {
                         + ", \"y\": " + y + "}");
     }
 
+    /** Opens another tab in front of the page. From then on, the browser does not draw the page. */
+    public void hide() throws InterruptedException {
+        call("Target.createTarget", "{\"url\": \"about:blank\"}");
+        evaluate("new Promise(done => document.hidden ? done() : document.addEventListener('visibilitychange', () => done()))");
+    }
+
     public void dark(boolean dark) throws InterruptedException {
         prefer("color-scheme", dark ? "dark" : "light");
     }

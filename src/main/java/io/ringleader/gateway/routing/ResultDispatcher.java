@@ -1,7 +1,6 @@
 package io.ringleader.gateway.routing;
 
 import io.ringleader.gateway.BatchResult;
-import io.ringleader.gateway.DurationHistogram;
 import io.ringleader.mark.Marks;
 import io.ringleader.memcached.Failure;
 import io.ringleader.store.command.CommandReader;
@@ -11,15 +10,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Gives results to the handlers of the commands, and measures how long the commands took. */
+/** Gives results to the handlers of the commands. */
 public final class ResultDispatcher {
-    /** How long reads took from {@link Router#ask} to their result. */
-    public final DurationHistogram reads = new DurationHistogram();
-
-    public final DurationHistogram writes = new DurationHistogram();
-
     private final ResultReader results = new ResultReader();
     private final OldLockPolicy oldLocks;
+    private long answeredReads;
 
     /**
      * The outcome of the first commands of a batch.
@@ -32,6 +27,11 @@ public final class ResultDispatcher {
 
     ResultDispatcher(OldLockPolicy oldLocks) {
         this.oldLocks = oldLocks;
+    }
+
+    /** Returns how many reads of keys the partitions have answered. A repeated read counts again. */
+    public long answeredReads() {
+        return answeredReads;
     }
 
     /** Gives the result of each command to the handler of the command, and removes these commands from the batch. */
@@ -58,7 +58,7 @@ public final class ResultDispatcher {
                 long untilNanos = isLocked ? nowNanos + OldLockPolicy.PAUSE_NANOS : BatchSplitter.Command.NO_PAUSE;
                 refused.add(batch.aside.takeFirst(offsets[index], offsets[index + 1], untilNanos));
             } else {
-                answer(batch, result, index, resultAt, nowNanos);
+                answer(batch, result, index, resultAt);
             }
         }
         results.release();
@@ -66,12 +66,12 @@ public final class ResultDispatcher {
     }
 
     /** Answers the first unanswered command of the batch with the result that {@link #results} has just read. */
-    private void answer(Batch batch, BatchResult result, int index, int resultAt, long nowNanos) {
+    private void answer(Batch batch, BatchResult result, int index, int resultAt) {
         boolean write = batch.queue.write;
         ResultHandler handler = batch.handler();
         long slot = batch.slot();
-        if (handler != ResultHandler.IGNORE) {
-            (write ? writes : reads).add(nowNanos - batch.askedNanos());
+        if (!write && handler != ResultHandler.IGNORE) {
+            answeredReads++;
         }
         batch.advance();
         if (results.code() == Result.CLOSED) {

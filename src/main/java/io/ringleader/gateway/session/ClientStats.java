@@ -1,8 +1,10 @@
 package io.ringleader.gateway.session;
 
+import io.ringleader.gateway.DurationHistogram;
 import io.ringleader.loop.Clock;
 import io.ringleader.memcached.Operation;
 import io.ringleader.memcached.Reply;
+import io.ringleader.memcached.RequestHandler.Kind;
 import io.ringleader.net.LogLimiter;
 import io.ringleader.store.command.Result;
 import java.util.ArrayList;
@@ -36,6 +38,11 @@ public final class ClientStats {
      * {@link #reset} does not change these numbers.
      */
     private final long[][] results = new long[Operation.values().length][CODES];
+
+    /** How long the commands with a result took. {@link #reset} does not change the histograms. */
+    public final DurationHistogram reads = new DurationHistogram();
+
+    public final DurationHistogram writes = new DurationHistogram();
 
     private final long[] counts = new long[Stat.values().length];
 
@@ -89,8 +96,9 @@ public final class ClientStats {
     }
 
     /** Called for each result whose reply is written. */
-    void onReply(Reply reply, byte code) {
+    void onReply(Reply reply, byte code, long tookNanos) {
         results[reply.operation().ordinal()][code]++;
+        (reply.operation().kind() == Kind.READ ? reads : writes).add(tookNanos);
         countIf(reply.isMeta(), Stat.CMD_META);
         refusedWithoutMemory +=
                 code == Result.OUT_OF_MEMORY && !reply.operation().isRetrieval() ? 1 : 0;

@@ -76,11 +76,10 @@ final class CommandDeadline {
     }
 
     /** Called before the connection gets replies of this length. */
-    void beforeWrite(long bytes) {
+    void beforeWrite(long bytes, long nowNanos) {
         if (!client.hasCommands()) {
             return;
         }
-        long nowNanos = services.clock().monotonicNanos();
         writtenBytes += bytes;
         if (hasEndedCommand) {
             restart(nowNanos);

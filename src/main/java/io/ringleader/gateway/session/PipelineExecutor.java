@@ -151,10 +151,18 @@ final class PipelineExecutor implements ResultHandler {
         }
         if (isNewStep && !transaction.isOpen()) {
             return refusals.refuseIfOverdue(nowNanos)
-                    || (!step.hasKeyOrder() && runs.begin(nowNanos))
+                    || (!step.hasKeyOrder() && beginRun(nowNanos))
                     || growStep(nowNanos);
         }
         return growStep(nowNanos);
+    }
+
+    private boolean beginRun(long nowNanos) {
+        boolean hasBegun = runs.begin(nowNanos);
+        for (long number = queue.head(); hasBegun && number < step.end(); number++) {
+            queue.get(number).onBegun(nowNanos);
+        }
+        return hasBegun;
     }
 
     /** Begins all commands that may join the step. Returns whether there was such a command. */
@@ -198,6 +206,7 @@ final class PipelineExecutor implements ResultHandler {
     private void begin(long number, long nowNanos) {
         expect(!hasGivenUp(number), "no command begins after the session has given up");
         Command command = queue.get(number);
+        command.onBegun(nowNanos);
         switch (command.type) {
             case PLAIN -> {
                 if (transaction.isOpen()) {
@@ -324,11 +333,12 @@ final class PipelineExecutor implements ResultHandler {
     private void writeReplies() {
         ByteWriter out = services.scratch();
         while (prepareFirstReply() && answers.claimForReplies()) {
+            long nowNanos = services.clock().monotonicNanos();
             out.clear();
             do {
-                writeFirst(out);
+                writeFirst(out, nowNanos);
             } while (out.totalLength() < ReplyMemory.FIRST_BUFFER_BYTES && prepareFirstReply());
-            deadline.beforeWrite(out.totalLength());
+            deadline.beforeWrite(out.totalLength(), nowNanos);
             client.write(out);
             out.clear(); // otherwise the writer would keep the last long value
         }
@@ -357,12 +367,12 @@ final class PipelineExecutor implements ResultHandler {
                 .anyMatch(key -> key.isInFlight && key.isWrite());
     }
 
-    private void writeFirst(ByteWriter out) {
+    private void writeFirst(ByteWriter out, long nowNanos) {
         Command first = queue.first();
         step.includeFirst();
         transaction.forbidCommitIfError(first);
         cancellation.giveUpIfLastReply(first);
         deadline.onReply(first);
-        queue.writeFirstReply(out);
+        queue.writeFirstReply(out, nowNanos);
     }
 }

@@ -5,12 +5,10 @@ import static io.ringleader.invariant.Invariant.expect;
 import io.ringleader.budget.Budget;
 import io.ringleader.gateway.BatchRequest;
 import io.ringleader.gateway.link.LinkFrames;
-import io.ringleader.gateway.routing.Readiness;
 import io.ringleader.store.command.ChannelIds;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.OptionalLong;
 
 /**
  * Claims memory for the requests of all proxies until their results arrive. Replicas drop some requests without a result, so
@@ -28,7 +26,7 @@ final class OpenRequests {
     /** All reads count as the channel with the id 0. */
     private record Channel(int proxy, int partition, int id) {}
 
-    private record Open(Channel channel, Budget.Claim claim, long sinceNanos, boolean isProbe) {}
+    private record Open(Channel channel, Budget.Claim claim, long sinceNanos) {}
 
     private final Budget budget;
     private final Map<Id, Open> oldestFirst = new LinkedHashMap<>();
@@ -53,7 +51,7 @@ final class OpenRequests {
                         || claim.growIfSpare(bytes))) {
             return false;
         }
-        oldestFirst.put(id, new Open(channel, claim, nowNanos, Readiness.isProbe(request)));
+        oldestFirst.put(id, new Open(channel, claim, nowNanos));
         counts.merge(channel, 1, Integer::sum);
         return true;
     }
@@ -62,12 +60,6 @@ final class OpenRequests {
     boolean isOfReads(int proxy, long requestId) {
         Open open = oldestFirst.get(new Id(proxy, requestId));
         return open != null && open.channel.id == 0;
-    }
-
-    /** Returns when the request has arrived; empty if the request is forgotten, or if no client has caused it. */
-    OptionalLong askedNanos(int proxy, long requestId) {
-        Open open = oldestFirst.get(new Id(proxy, requestId));
-        return open == null || open.isProbe ? OptionalLong.empty() : OptionalLong.of(open.sinceNanos);
     }
 
     void remove(int proxy, long requestId) {

@@ -61,9 +61,10 @@ public final class Inspection {
 
     private RaftFacts raftFacts(StoreHost.StoreFacts stores) {
         List<ReplicaFacts> replicas = new ArrayList<>();
+        long nowNanos = parts.env().clock().monotonicNanos();
         for (PartitionGroup group : parts.raft().groups()) {
             replicas.add(ReplicaFacts.of(
-                    group, stores.state(group.partition), parts.raft().shares().limitBytes(group.partition)));
+                    group, stores.state(group.partition), parts.raft().shares().limitBytes(group.partition), nowNanos));
         }
         return new RaftFacts(
                 replicas,
@@ -156,9 +157,9 @@ public final class Inspection {
                 parts.clients().commands(),
                 parts.clients().cancelledWrites(),
                 services.admission().refusals(),
-                parts.router().dispatcher.reads.copy(),
+                parts.clients().reads.copy(),
                 parts.store().reads.local(),
-                parts.router().dispatcher.writes.copy(),
+                parts.clients().writes.copy(),
                 facts.quorum(),
                 parts.disk().found().syncs(),
                 MemoryTable.of(parts, stores.memory(), ledger),

@@ -19,9 +19,9 @@ import java.util.Optional;
  * @param cancelledWrites how many writes were cancelled since the start, because their clients had given up
  * @param refusedClients how many clients were refused since the start, because there were too many. The connections
  *     that the port itself refused are not included
- * @param reads how long reads took, without the time for which they waited for earlier commands of their client
- * @param localReads how many of these reads needed no message, thanks to a read lease
- * @param writes like {@code reads}, but for writes and for the entries of transactions
+ * @param reads how long the reads of clients took, without the time for which they waited for earlier commands of their client
+ * @param localReads how many reads needed no message, thanks to a read lease
+ * @param writes like {@code reads}, but for writes. A transaction in one request is one write
  * @param quorum how long entries took from their proposal at this node until they were committed
  * @param syncs how long writes to the log took, each with its fsync
  * @param queues what takes memory in this node, see {@link MemoryTable}

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 /**
  * What JSON and metrics show of this node's replica of one partition. {@link ReplicaReport} explains most fields.
  *
+ * @param caughtUp whether the replica has applied all entries that were committed a moment ago
  * @param quiet always false; kept for programs that read it
  * @param vote the node for which this replica has voted in this term; 0 if it has not voted
  * @param elections how many new leaders this node has seen since the start
@@ -35,6 +36,7 @@ public record ReplicaFacts(
         long appliedIndex,
         long snapshotIndex,
         long logBytes,
+        long items,
         long bytes,
         long limitBytes,
         long refused,
@@ -54,14 +56,14 @@ public record ReplicaFacts(
         return standing == Standing.VOTER && caughtUp;
     }
 
-    static ReplicaFacts of(PartitionGroup group, StoreHost.State store, long limitBytes) {
+    static ReplicaFacts of(PartitionGroup group, StoreHost.State store, long limitBytes, long nowNanos) {
         Raft raft = group.raft;
         ReplicaReport report = ReplicaReport.of(group, store, limitBytes);
         return new ReplicaFacts(
                 report.partition(),
                 report.role(),
                 report.standing(),
-                report.isCaughtUp(),
+                group.countsAsCaughtUp(nowNanos),
                 false,
                 report.term(),
                 report.leader(),
@@ -71,6 +73,7 @@ public record ReplicaFacts(
                 report.appliedIndex(),
                 report.snapshotIndex(),
                 report.logBytes(),
+                store.items(),
                 report.bytes(),
                 report.limitBytes(),
                 report.refused(),

@@ -12,9 +12,10 @@ import java.util.stream.IntStream;
  * The ring that a node uses.
  *
  * @param version 0 while the node knows only the ring of its configuration file
+ * @param joining the nodes that a newer ring in the configuration file adds
  * @param placement by partition: the nodes that should have its replicas
  */
-public record RingFacts(long version, List<Member> members, List<List<Integer>> placement) {
+public record RingFacts(long version, List<Member> members, List<Member> joining, List<List<Integer>> placement) {
     /** @param address where clients reach the node */
     public record Member(int node, String address, Optional<String> zone) {}
 
@@ -37,6 +38,15 @@ public record RingFacts(long version, List<Member> members, List<List<Integer>> 
                                         .toString(),
                                 member.zone()))
                         .toList(),
+                joining(record, parts.config().ringRecord()),
                 IntStream.range(0, ring.partitions()).mapToObj(ring::replicas).toList());
+    }
+
+    private static List<Member> joining(RingRecord ring, RingRecord file) {
+        return file.nodes().stream()
+                .filter(member ->
+                        file.version() > ring.version() && !ring.nodeIds().contains(member.id()))
+                .map(member -> new Member(member.id(), member.client().toString(), member.zone()))
+                .toList();
     }
 }

@@ -22,7 +22,7 @@ class CommandQueueTest {
     private String writeReplies() {
         ByteWriter out = new ByteWriter();
         while (!queue.isEmpty() && queue.get(queue.head()).result != null) {
-            queue.writeFirstReply(out);
+            queue.writeFirstReply(out, 0);
         }
         return new String(out.toByteArray(), StandardCharsets.ISO_8859_1);
     }

@@ -13,6 +13,7 @@ import io.ringleader.cli.repartition.Repartition;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.status.ReplicaReport;
 import io.ringleader.ring.Ring;
 import io.ringleader.store.command.Closure;
 import java.util.List;
@@ -44,6 +45,25 @@ class RepartitionStepsTest {
         assertThat(IntStream.range(0, 8))
                 .anyMatch(child -> !before.replicas(child / 2).containsAll(after.replicas(child)));
         cluster.requireHealth(8);
+    }
+
+    @Test
+    void theFirstElectionsNameTheRepartition() throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        cluster.repartition();
+        cluster.awaitLeaders();
+        assertThat(cluster.nodes().stream().flatMap(node -> cluster.facts(node).replicas().stream()))
+                .filteredOn(replica -> replica.role() == ReplicaReport.Role.LEADER)
+                .hasSize(8)
+                .allMatch(replica -> replica.electionReason().equals("a repartition has created the partition"));
+
+        cluster.kill(1);
+        cluster.awaitLeaders();
+
+        assertThat(cluster.facts(2).replicas())
+                .filteredOn(replica -> replica.elections() > 1)
+                .isNotEmpty()
+                .noneMatch(replica -> replica.electionReason().contains("repartition"));
     }
 
     @Test
