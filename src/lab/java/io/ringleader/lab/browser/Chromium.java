@@ -50,6 +50,7 @@ public final class Chromium implements AutoCloseable {
     private final Map<String, String> preferences = new TreeMap<>();
     private String session;
     private int calls;
+    private int loads;
 
     private Chromium(Process process, String address) {
         this.process = process;
@@ -137,6 +138,16 @@ public final class Chromium implements AutoCloseable {
         drawn();
     }
 
+    /** Loads the page again, as the browser's button does, and waits until it has drawn. */
+    public void reload() throws InterruptedException {
+        int before = loads;
+        call("Page.reload", "{}");
+        while (loads == before) {
+            receive("Page.reload");
+        }
+        drawn();
+    }
+
     /** Waits for two frames. Changes that were requested in the first frame are visible after the second one. */
     public void drawn() throws InterruptedException {
         evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))");
@@ -156,9 +167,10 @@ public final class Chromium implements AutoCloseable {
 
     /** Presses and releases a key, by its name in DOM, and waits until the page has been drawn. */
     public void press(String key) throws InterruptedException {
-        boolean printable = key.length() == 1;
+        String text = key.equals("Enter") ? "\r" : key; // without its text, Enter presses no button
+        boolean printable = text.length() == 1;
         String common =
-                "\"key\": " + JsonReader.quoted(key) + (printable ? ", \"text\": " + JsonReader.quoted(key) : "");
+                "\"key\": " + JsonReader.quoted(key) + (printable ? ", \"text\": " + JsonReader.quoted(text) : "");
         call(
                 "Input.dispatchKeyEvent",
                 "{\"type\": \"" + (printable ? "keyDown" : "rawKeyDown") + "\", " + common + "}");
@@ -172,6 +184,16 @@ public final class Chromium implements AutoCloseable {
         click((Double) middle.get(0), (Double) middle.get(1));
     }
 
+    /** Like {@link #click(String)}, but clicks twice in the same place. */
+    public void doubleClick(String selector) throws InterruptedException {
+        List<?> middle = (List<?>) evaluate("(" + MIDDLE_OF + ")(" + JsonReader.quoted(selector) + ")");
+        for (int count = 1; count <= 2; count++) {
+            mouse("mousePressed", "left", count, (Double) middle.get(0), (Double) middle.get(1));
+            mouse("mouseReleased", "left", count, (Double) middle.get(0), (Double) middle.get(1));
+            drawn();
+        }
+    }
+
     /** Clicks as a person does, with a held button. A page loses such a click if it replaces the element meanwhile. */
     public void click(double x, double y) throws InterruptedException {
         mouseDown(x, y);
@@ -181,32 +203,33 @@ public final class Chromium implements AutoCloseable {
 
     /** Moves the mouse to the point, and holds its left button until {@link #mouseUp}. */
     public void mouseDown(double x, double y) throws InterruptedException {
-        mouse("mouseMoved", "none", x, y);
-        mouse("mousePressed", "left", x, y);
+        mouse("mouseMoved", "none", 1, x, y);
+        mouse("mousePressed", "left", 1, x, y);
     }
 
     /** Moves the mouse to the point while its left button is held. */
     public void drag(double x, double y) throws InterruptedException {
-        mouse("mouseMoved", "left", x, y);
+        mouse("mouseMoved", "left", 1, x, y);
     }
 
     /** Releases the left button at the point, and waits until the page has been drawn. */
     public void mouseUp(double x, double y) throws InterruptedException {
-        mouse("mouseReleased", "left", x, y);
+        mouse("mouseReleased", "left", 1, x, y);
         drawn();
     }
 
-    private void mouse(String type, String button, double x, double y) throws InterruptedException {
+    private void mouse(String type, String button, int count, double x, double y) throws InterruptedException {
         call(
                 "Input.dispatchMouseEvent",
-                "{\"type\": \"" + type + "\", \"button\": \"" + button + "\", \"clickCount\": 1, \"x\": " + x
-                        + ", \"y\": " + y + "}");
+                "{\"type\": \"" + type + "\", \"button\": \"" + button + "\", \"clickCount\": " + count + ", \"x\": "
+                        + x + ", \"y\": " + y + "}");
     }
 
     /** Opens another tab in front of the page. From then on, the browser does not draw the page. */
     public void hide() throws InterruptedException {
         call("Target.createTarget", "{\"url\": \"about:blank\"}");
-        evaluate("new Promise(done => document.hidden ? done() : document.addEventListener('visibilitychange', () => done()))");
+        evaluate(
+                "new Promise(done => document.hidden ? done() : document.addEventListener('visibilitychange', () => done()))");
     }
 
     public void dark(boolean dark) throws InterruptedException {
@@ -251,15 +274,8 @@ public final class Chromium implements AutoCloseable {
                         true)
                 .join();
         while (true) {
-            String text = arrived.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
-            if (text == null) {
-                throw new AssertionError("Chromium does not answer " + method + " within " + ANSWER_SECONDS + " s.");
-            }
-            // A string of JavaScript may have half a surrogate pair, which the strict JsonReader would refuse.
-            Map<String, Object> message = map(new Gson().fromJson(text, Object.class));
-            if (message.containsKey("method")) {
-                heard((String) message.get("method"), map(message.get("params")));
-            } else if (((Double) message.get("id")).intValue() == call) {
+            Map<String, Object> message = receive(method);
+            if (message.get("id") instanceof Double id && id.intValue() == call) {
                 if (message.containsKey("error")) {
                     throw new AssertionError(
                             "Chromium refuses " + method + " " + parameters + ": " + message.get("error"));
@@ -267,6 +283,20 @@ public final class Chromium implements AutoCloseable {
                 return map(message.get("result"));
             }
         }
+    }
+
+    /** Returns the next answer or event. */
+    private Map<String, Object> receive(String awaited) throws InterruptedException {
+        String text = arrived.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
+        if (text == null) {
+            throw new AssertionError("Chromium does not answer " + awaited + " within " + ANSWER_SECONDS + " s.");
+        }
+        // A string of JavaScript may have half a surrogate pair, which the strict JsonReader would refuse.
+        Map<String, Object> message = map(new Gson().fromJson(text, Object.class));
+        if (message.get("method") instanceof String event) {
+            heard(event, map(message.get("params")));
+        }
+        return message;
     }
 
     private void heard(String method, Map<String, Object> parameters) {
@@ -278,6 +308,7 @@ public final class Chromium implements AutoCloseable {
             }
             case "Runtime.exceptionThrown", "Log.entryAdded", "Runtime.consoleAPICalled" ->
                 complaints.add(method + " " + parameters);
+            case "Page.loadEventFired" -> loads++;
             default -> {}
         }
     }

@@ -20,6 +20,17 @@ class Clock {
     return this.lines.length > 0;
   }
 
+  /** Only the course of an incident leaves out lines. */
+  get runsIncident() {
+    return this.isBusy && this.skips;
+  }
+
+  /** The lines of the session as they will be when the rest is carried out. */
+  get finalLines() {
+    const { lines } = this.app.session;
+    return [...lines.slice(0, this.settling < 0 ? lines.length : this.settling), ...this.lines];
+  }
+
   toggle(plays = !this.plays) {
     this.plays = plays;
     this.finish();

@@ -10,12 +10,14 @@ class Guide {
     this.isPressed = false;
     this.box.addEventListener('pointerdown', () => { this.isPressed = true; });
     ['pointerup', 'pointercancel', 'contextmenu'].forEach((type) => window.addEventListener(type, () => this.release()));
-    this.box.addEventListener('click', (click) => {
-      const button = click.target.closest('[data-work]');
-      if (button) {
-        this.works.get(button.dataset.work)(button);
-      }
-    });
+    this.box.addEventListener('click', (click) => this.press(click.target.closest('[data-work]'), click));
+  }
+
+  /** The second click of a double click would repeat a hint, or hit a new button in the same place. Only "Next" takes quick clicks. */
+  press(button, click) {
+    if (button && (click.detail < 2 || button.dataset.work === 'next')) {
+      this.works.get(button.dataset.work)(button);
+    }
   }
 
   /** The click follows the release of the mouse button, so the text catches up only after a timeout. */
@@ -27,8 +29,8 @@ class Guide {
   }
 
   /**
-   * Makes the text again only if it says something else. A button keeps the focus. While the reader holds the mouse button,
-   * nothing changes, because a button that is replaced loses its click.
+   * Makes the text again only if it says something else. While the reader holds the mouse button, nothing changes,
+   * because a button that is replaced loses its click.
    */
   show() {
     if (this.isPressed) {
@@ -40,15 +42,12 @@ class Guide {
     this.works = this.made;
     if (key !== this.key) {
       this.key = key;
-      const focused = this.box.contains(document.activeElement) ? document.activeElement.dataset.work : null;
       const before = this.box.querySelector('h2 + p, .heading + p')?.textContent;
       this.box.replaceChildren(...content);
       if (before !== this.box.querySelector('h2 + p, .heading + p')?.textContent) {
         this.box.scrollTop = 0; // another text begins
       }
-      if (focused) {
-        (this.box.querySelector('[data-work="' + CSS.escape(focused) + '"]') || this.box.querySelector('.large'))?.focus({ preventScroll: true });
-      }
+      this.app.focus.keep();
     }
   }
 
@@ -83,7 +82,7 @@ class Guide {
     const down = state.nodes.filter((node) => !node.up);
     if (state.nodes.length === 0) {
       return [html('h2', {}, 'No cluster yet'), text('A script begins with the number of its nodes.'),
-        this.button('new', 'Start three nodes', () => this.app.openFree(), 'large')];
+        this.button('new', 'Start three nodes', () => this.app.openNew('free'), 'large')];
     }
     if (2 * down.length >= state.nodes.length) {
       return [html('h2', {}, 'Too few nodes are up'),
@@ -133,7 +132,7 @@ class Guide {
       ...this.app.chapters.flatMap((chapter) => [html('h3', {}, chapter.title),
         html('ul', { class: 'choices' }, ...chapter.lessons.map((lesson) => html('li', {},
           this.button('lesson ' + lesson.name, [html('b', {}, lesson.title), html('span', {}, firstSentence(lesson.prose))],
-            () => this.app.openLesson(lesson.name)))))])];
+            () => this.app.open('lesson', lesson.name)))))])];
   }
 
   lesson(lesson) {
@@ -172,12 +171,13 @@ class Guide {
     const all = this.app.chapters.flatMap((chapter) => chapter.lessons);
     const following = all[all.indexOf(lesson) + 1];
     return [html('p', { class: 'aside' }, 'This is the end of the lesson. The cluster is yours.'),
-      following ? this.button('following', ['Next lesson', html('small', {}, following.title)], () => this.app.openLesson(following.name), 'large') : null,
+      following ? this.button('following', ['Next lesson', html('small', {}, following.title)], () => this.app.open('lesson', following.name), 'large') : null,
+      this.button('again', 'Begin again', () => this.app.beginAgain()),
       this.button('levels', 'Break Raft yourself', () => this.app.open('levels'))];
   }
 
-  heading(title, list, all) {
-    return html('div', { class: 'heading' }, html('h2', {}, title), this.button('all', all, () => this.app.open(list), 'quiet'));
+  heading(title, list, all, style = '') {
+    return html('div', { class: 'heading' }, html('h2', { class: style }, title), this.button('all', all, () => this.app.open(list), 'quiet'));
   }
 
   // ---- levels
@@ -188,7 +188,7 @@ class Guide {
       text('Each level runs the same code, but one rule is missing. Use crashes, cut links and lost messages until a property of the specification is gone. With the real Raft, nobody can.'),
       html('ul', { class: 'choices' }, ...levels.all.map((level) => html('li', { class: levels.isSolved(level) ? 'solved' : '' },
         this.button('level ' + level.variant, [html('b', {}, level.title), html('i', { class: level.difficulty }, level.difficulty), html('span', {}, level.goal)],
-          () => this.app.openLevel(level.name)))))];
+          () => this.app.open('level', level.name)))))];
   }
 
   level(level) {
@@ -200,8 +200,9 @@ class Guide {
     const { broken } = session.answer;
     const hints = levels.hintsOf(level);
     return [this.heading(level.title, 'levels', 'All levels'),
-      this.app.stepsToBeat ? html('p', { class: 'left' }, 'This is Raft, but one rule is missing. The sender of your link needed ' + stepsInWords(this.app.stepsToBeat) + '.') : null,
-      html('p', { class: 'goal' }, html('b', {}, 'Your goal: '), ...explained(level.goal)), text(level.situation),
+      this.app.work.stepsToBeat ? html('p', { class: 'left' }, 'This is Raft, but one rule is missing. The sender of your link needed ' + stepsInWords(this.app.work.stepsToBeat) + '.') : null,
+      html('p', { class: 'goal' }, html('b', {}, 'Your goal: '), ...explained(level.goal)),
+      session.isAfter(level.begin) ? story(level.situation) : text(level.situation), // later, the lecture view tells what the nodes do
       broken ? html('p', { class: 'left other' }, 'You have broken ' + broken.property + ', but this level asks for ' + level.property + ', which still holds.')
         : html('p', { class: 'aside' }, 'Choose a node, a link or a message in the picture, and see what you can do to it.'),
       ...hints.map((hint, k) => html('div', { class: 'hint' }, html('p', {}, ...explained(hint.text)),
@@ -212,19 +213,19 @@ class Guide {
         levels.askForHint(level);
         this.show();
       }) : null,
-      session.isAfter(level.begin) ? null : this.button('again', 'Begin again', () => this.app.beginAgain(level.begin))];
+      session.isAfter(level.begin) ? null : this.button('again', 'Begin again', () => this.app.beginAgain())];
   }
 
   won(level, property) {
     this.app.levels.solve(level);
     const next = this.app.levels.after(level);
-    const isRevealed = this.app.levels.revealed.has(level);
-    return [this.heading('You broke it', 'levels', 'All levels'),
+    const isRevealed = this.app.levels.revealed[level.variant];
+    return [this.heading('You broke it', 'levels', 'All levels', 'verdict'),
       html('p', { class: 'broken' }, html('b', {}, property.name + ' ' + property.section + ': '), property.damage),
       ...this.rule(level, 'large'),
-      this.button('real', 'Try the same on the real Raft', () => this.app.openReal(level), isRevealed ? 'large' : ''),
-      next ? this.button('following', 'Next level', () => this.app.openLevel(next.name)) : null,
-      this.button('again', 'Begin again', () => this.app.beginAgain(level.begin)),
+      this.button('real', 'Try the same on the real Raft', () => this.app.begin('real', level.name, this.app.clock.finalLines), isRevealed ? 'large' : ''),
+      next ? this.button('following', 'Next level', () => this.app.open('level', next.name)) : null,
+      this.button('again', 'Begin again', () => this.app.beginAgain()),
       ...this.challenge(level)];
   }
 
@@ -243,11 +244,11 @@ class Guide {
     const { revealed } = this.app.levels;
     const exercise = level.exercise
       ? html('p', { class: 'aside' }, 'Write the missing rule yourself, in a clone of Ringleader: ', html('code', {}, 'make exercise RULE=' + level.exercise)) : null;
-    if (revealed.has(level)) {
+    if (revealed[level.variant]) {
       return [html('h3', {}, 'The rule that was missing'), text(level.rule + ' (' + level.section + ')'), this.code(level), exercise];
     }
     return [this.button('reveal', 'Show the missing rule and its code', () => {
-      revealed.add(level);
+      revealed[level.variant] = true;
       this.show();
     }, style), exercise];
   }
@@ -266,20 +267,20 @@ class Guide {
   }
 
   real(level) {
-    const { difference } = this.app;
+    const { difference } = this.app.work;
     const next = this.app.levels.after(level);
     const broken = this.app.session.answer.broken;
-    return [this.heading(broken ? 'This is a bug' : 'The real Raft holds', 'levels', 'All levels'),
+    return [this.heading(broken ? 'This is a bug' : 'The real Raft holds', 'levels', 'All levels', 'verdict'),
       broken ? html('p', { class: 'broken' }, broken.text)
-        : text('You did the same to the real Raft, and every property still holds.'),
-      difference ? html('div', { class: 'difference' },
+        : story('You did the same to the real Raft, and every property still holds.'),
+      difference ? html('div', { class: 'difference', 'data-summary': 'The two first differ at “' + difference.line + '”.' },
         html('p', {}, 'The two first differ at ', html('code', {}, difference.line), ':'),
         html('h3', {}, 'With the rule'), html('pre', {}, difference.real.join('\n') || 'nothing more happens'),
         html('h3', {}, 'Without it'), html('pre', {}, difference.broken.join('\n') || 'nothing more happens')) : null,
-      next ? this.button('following', ['Next level', html('small', {}, next.title)], () => this.app.openLevel(next.name), 'large')
+      next ? this.button('following', ['Next level', html('small', {}, next.title)], () => this.app.open('level', next.name), 'large')
         : this.button('levels', 'All levels', () => this.app.open('levels'), 'large'),
       difference ? this.button('moment', 'Go to this moment', () => this.app.goTo(difference.at)) : null,
-      this.button('broken', 'Back to the broken Raft', () => this.app.openLevel(level.name)),
+      this.button('broken', 'Back to the broken Raft', () => this.app.open('level', level.name)),
       ...this.rule(level)];
   }
 
@@ -290,7 +291,7 @@ class Guide {
       text('Each incident is a small model of a failure that others have reported. You are the operator: the cluster must lose no data, and clients must be able to write. Then see what Ringleader does there.'),
       html('ul', { class: 'choices' }, ...this.app.incidents.map((incident) => html('li', {},
         this.button('incident ' + incident.name, [html('b', {}, incident.title), html('em', {}, incident.who), html('span', {}, incident.report)],
-          () => this.app.openIncident(incident.name)))))];
+          () => this.app.open('incident', incident.name)))))];
   }
 
   incident(incident) {
@@ -309,19 +310,19 @@ class Guide {
       html('p', { class: told }, ...explained(incident.situation)),
       ...(clock.isBusy ? [html('p', { class: 'left', role: 'status' }, 'The incident takes its course…')]
         : hasActed ? [this.button('go-on', 'See whether that helps', () => goOn([]), 'large'),
-          this.button('again', 'Begin again', () => this.app.beginAgain(incident.begin))]
+          this.button('again', 'Begin again', () => this.app.beginAgain())]
           : [html('b', {}, 'How do you save the cluster?'),
             ...incident.choices.map((choice, k) => this.button('choice ' + k, choice.text, () => goOn(choice.commands))),
             html('p', { class: 'aside' }, 'Or try your own idea in the picture.')])];
   }
 
   outcome(incident, outcome) {
-    const { lines, answer } = this.app.session;
+    const { session } = this.app;
     const [title, sentence] = OUTCOMES[outcome];
-    const choice = choiceOf(incident, lines);
-    const again = (style) => this.button('again', 'Try something else', () => this.app.openIncident(incident.name), style);
-    const real = (style) => this.button('ringleader', 'See what Ringleader does', () => this.app.openRingleader(incident.name), style);
-    return [html('p', { class: outcome === 'saved' ? 'saved' : 'broken' }, html('b', {}, title + '. '), outcome === 'damaged' ? damageInWords(answer) : sentence),
+    const choice = choiceOf(incident, session.lines);
+    const again = (style) => this.button('again', 'Try something else', () => this.app.beginAgain(), style);
+    const real = (style) => this.button('ringleader', 'See what Ringleader does', () => this.app.open('ringleader', incident.name), style);
+    return [html('p', { class: outcome === 'saved' ? 'saved' : 'broken' }, html('b', {}, title + '. '), outcome === 'damaged' ? damageInWords(verdictOf(session)) : sentence),
       choice?.outcome === outcome ? story(choice.why) : null,
       ...(outcome === 'saved' ? [real('large'), again('')] : [again('large'), real('')])];
   }
@@ -330,9 +331,9 @@ class Guide {
     const next = this.app.incidents[this.app.incidents.indexOf(incident) + 1];
     return [this.heading('What Ringleader does', 'incidents', 'All incidents'), story(incident.ringleader),
       outcomeOf(this.app.session) === 'saved' ? html('p', { class: 'saved' }, html('b', {}, 'The real Raft has met the same fault. '), OUTCOMES.saved[1]) : null,
-      next ? this.button('following', ['Next incident', html('small', {}, next.title)], () => this.app.openIncident(next.name), 'large')
+      next ? this.button('following', ['Next incident', html('small', {}, next.title)], () => this.app.open('incident', next.name), 'large')
         : this.button('levels', 'Break Raft yourself', () => this.app.open('levels'), 'large'),
-      this.button('again', 'Back to the incident', () => this.app.openIncident(incident.name))];
+      this.button('again', 'Back to the incident', () => this.app.open('incident', incident.name))];
   }
 }
 

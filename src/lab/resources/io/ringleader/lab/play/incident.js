@@ -10,10 +10,17 @@ const OUTCOMES = {
   damaged: ['Data is lost', ''],
 };
 
+/** The engine's answer to the write that ends the incident; undefined until then. Later lines do not change the verdict. */
+function verdictOf(session) {
+  const { lines } = session;
+  const then = lines.indexOf(THEN);
+  return then < 0 ? undefined : session.steps[lines.findIndex((line, i) => i > then && line.startsWith('client '))]?.answer;
+}
+
 /** A key of OUTCOMES, or undefined while the incident is not over. */
 function outcomeOf(session) {
-  const { lines, answer } = session;
-  if (!lines.includes(THEN) || !lines[lines.length - 1].startsWith('client ')) {
+  const answer = verdictOf(session);
+  if (!answer) {
     return undefined;
   }
   return answer.broken || answer.lost ? 'damaged' : answer.trace.some((line) => / answers the client/.test(line)) ? 'saved' : 'stuck';

@@ -2,10 +2,12 @@
 /* "Break it": Raft without one of its rules. The reader wins when the property that the level names is broken. */
 
 class Levels {
-  constructor(text) {
-    this.all = JSON.parse(text);
-    this.hints = new Map(); // variant to the number of hints that the reader has asked for
-    this.revealed = new Set(); // the levels whose rule the reader has asked for
+  /**
+   * @param hints by variant: how many hints the reader has asked for
+   * @param revealed by variant: true if the reader has asked for the missing rule
+   */
+  constructor(text, { hints = {}, revealed = {} } = {}) {
+    Object.assign(this, { all: JSON.parse(text), hints, revealed });
   }
 
   /** Older links name a level by its variant. */
@@ -29,17 +31,17 @@ class Levels {
 
   /** Each step of the solution has two hints: first why it helps, then its commands. */
   hintsOf(level) {
-    const asked = this.hints.get(level.variant) || 0;
+    const asked = this.hints[level.variant] || 0;
     return level.steps.slice(0, Math.ceil(asked / 2))
       .map((step, k) => ({ text: step.hint, commands: 2 * k + 2 <= asked ? step.commands : null }));
   }
 
   hasMoreHints(level) {
-    return (this.hints.get(level.variant) || 0) < 2 * level.steps.length;
+    return (this.hints[level.variant] || 0) < 2 * level.steps.length;
   }
 
   askForHint(level) {
-    this.hints.set(level.variant, (this.hints.get(level.variant) || 0) + 1);
+    this.hints[level.variant] = (this.hints[level.variant] || 0) + 1;
   }
 }
 

@@ -13,7 +13,8 @@ const LISTS = ['lessons', 'levels', 'incidents'];
 /** The large buttons of the guide that go on with the cluster in the picture. The lecture view offers only these. */
 const LEADS = ['new', 'crash', 'restart', 'write', 'next', 'back', 'go-on', 'again', 'ringleader'];
 /** The parts of the guide that the lecture view shows. */
-const STAGE_TEXTS = '.changes > *, .goal, .other, .broken, .saved, .story';
+const STAGE_TEXTS = '.changes > *, .verdict, .goal, .other, .broken, .saved, .story, [data-summary]';
+const BROKEN_LINK = 'This link is cut off, or names nothing that this page has. So the page shows your own cluster.';
 const IS_EMBEDDED = window.parent !== window;
 
 function element(id) {
@@ -51,9 +52,12 @@ class LogOfNode extends Replica {
 class App {
   constructor() {
     this.chapters = readLessons(element('lessons').textContent);
-    this.levels = new Levels(element('levels').textContent);
+    // An embedded page begins as its author wanted, each time that it is loaded.
+    this.shelf = new Shelf(() => (IS_EMBEDDED ? null : sessionStorage));
+    this.levels = new Levels(element('levels').textContent, this.shelf.help);
     this.incidents = JSON.parse(element('incidents').textContent);
-    this.ownSession = null; // the reader's own cluster, which waits while a lesson, a level or an incident is open
+    this.work = null; // the open work of the shelf; null while a list is open
+    this.focus = new FocusKeeper();
     this.calm = matchMedia('(prefers-reduced-motion: reduce)');
     this.session = new Session(engine, '');
     this.clock = new Clock(this);
@@ -66,56 +70,112 @@ class App {
     drawHelp();
     linkToProject();
     this.setStage(location.search === STAGE_QUERY);
-    if (!this.openAddress(location.hash)) {
-      this.openFree();
-    }
+    this.followAddress();
   }
 
   // ---- what is open
 
   get lesson() {
-    return this.chapters.flatMap((chapter) => chapter.lessons).find((lesson) => lesson.name === this.name);
+    return this.subjectOf('lesson', this.name);
   }
 
   get level() {
-    return this.levels.named(this.name);
+    return this.subjectOf('level', this.name);
   }
 
   get incident() {
-    return this.incidents.find((incident) => incident.name === this.name);
+    return this.subjectOf('incident', this.name);
   }
 
-  /** Stops what goes on, and remembers the reader's own cluster. */
-  leaveFor(kind, name) {
-    this.clock.forget();
-    this.clock.plays = false;
-    this.showError('');
-    if (this.kind === 'free') {
-      this.ownSession = this.session;
+  /** Returns the lesson, level or incident; undefined if the page has none with this name. */
+  subjectOf(kind, name) {
+    switch (kind) {
+      case 'free': return { name: '', title: 'Your own cluster', begin: BEGIN };
+      case 'lesson': return this.chapters.flatMap((chapter) => chapter.lessons).find((lesson) => lesson.name === name);
+      case 'level': case 'real': case 'challenge': return this.levels.named(name);
+      case 'incident': case 'ringleader': return this.incidents.find((incident) => incident.name === name);
+      default: return undefined;
     }
-    Object.assign(this, { kind, name, difference: null, stepsToBeat: name === this.name ? this.stepsToBeat : 0 });
   }
 
-  /** Begins a session with these lines. */
-  begin(kind, name, lines) {
-    this.leaveFor(kind, name);
-    let error;
-    if (kind === 'real') {
-      Object.assign(this, tryOnTheRealRaft(engine, this.level.variant, lines));
+  /** Returns the lines that a work begins with. */
+  startOf(kind, name) {
+    const subject = this.subjectOf(kind, name);
+    return kind === 'lesson' ? subject.next(0) : kind === 'ringleader' ? subject.realBegin : subject.begin;
+  }
+
+  /** Opens a list, or the last work of the reader in a lesson, a level, an incident or the own cluster. */
+  open(kind, name = '') {
+    const work = this.shelf.find(kind, name);
+    if (kind === this.kind && name === this.name) {
+      return;
+    }
+    if (work || LISTS.includes(kind)) {
+      this.enter(kind, name, work);
     } else {
-      this.session = new Session(engine, { level: this.level, incident: this.incident }[kind]?.variant || '');
-      lines.every((line) => {
-        error = this.session.run(line).error;
-        return !error;
-      });
+      this.openNew(kind, name);
     }
-    this.showError(error);
+  }
+
+  /** In a new own cluster, time passes. The real Raft meets the fault of an incident without the reader. */
+  openNew(kind, name = '') {
+    this.begin(kind, name, this.startOf(kind, name));
+    if (kind === 'free') {
+      this.clock.toggle(!this.calm.matches);
+    } else if (kind === 'ringleader') {
+      this.carryOut([THEN, ...this.incident.then], true);
+    }
+  }
+
+  /** Begins a work with these lines. An earlier work of the same place stays on the shelf, for the browser's Back. */
+  begin(kind, name, lines, more = {}) {
+    const real = kind === 'real' ? tryOnTheRealRaft(engine, this.levels.named(name).variant, lines) : {};
+    this.enter(kind, name, { kind, name, lines, at: lines.length, ...real, ...more });
+  }
+
+  /** Ends what goes on, and shows the work. A list has no work. Each place is an entry in the browser's history. */
+  enter(kind, name, work = null) {
+    const addsEntry = !this.followsAddress && !IS_EMBEDDED;
+    this.clock.plays = false;
+    this.clock.finish();
+    if (addsEntry) {
+      this.writeAddress();
+      history.pushState(null, '');
+    } else {
+      this.saveWork();
+    }
+    Object.assign(this, { kind, name, work });
+    this.showError('');
+    if (work) {
+      this.resume(work);
+    }
+    this.writeAddress();
     this.draw(0);
     this.showGuide();
   }
 
-  /** Goes to the start of a level or an incident. Redo still works, unless the reader has replaced lines of the start. */
-  beginAgain(start) {
+  resume(work) {
+    if (!work.session) {
+      const hasVariant = work.kind === 'level' || work.kind === 'incident';
+      work.session = new Session(engine, hasVariant ? this.subjectOf(work.kind, work.name).variant : '');
+      put(element('notice'), 'text', work.session.runAll(work.lines, THEN));
+      work.session.goTo(work.at);
+    }
+    this.session = work.session;
+    this.shelf.put(work);
+  }
+
+  saveWork() {
+    if (this.work) {
+      const { finalLines, isBusy } = this.clock;
+      Object.assign(this.work, { lines: isBusy ? finalLines : this.session.steps.map((step) => step.line), at: finalLines.length });
+    }
+    this.shelf.save();
+  }
+
+  /** Goes to the start of what is open. Redo still works, unless the work came from a link with another start. */
+  beginAgain() {
+    const start = this.startOf(this.kind, this.name);
     if (this.session.beginsWith(start)) {
       this.goTo(start.length);
     } else {
@@ -123,77 +183,29 @@ class App {
     }
   }
 
-  /** Opens a list, or the reader's own cluster. */
-  open(kind) {
-    if (kind === this.kind) {
-      return;
-    }
-    if (kind === 'free' && !this.ownSession) {
-      this.openFree();
-      return;
-    }
-    this.leaveFor(kind, '');
-    if (kind === 'free') {
-      this.session = this.ownSession;
-    }
-    this.draw(0);
-    this.showGuide();
-  }
-
-  /** A new cluster, in which time passes. */
-  openFree() {
-    this.begin('free', '', BEGIN);
-    this.clock.toggle(!this.calm.matches);
-  }
-
-  openLesson(name) {
-    this.name = name;
-    this.begin('lesson', name, this.lesson.next(0));
-  }
-
-  openLevel(name) {
-    const level = this.levels.named(name);
-    this.begin('level', level.name, level.begin);
-  }
-
-  openReal(level) {
-    this.begin('real', level.name, this.session.lines);
-  }
-
-  openIncident(name) {
-    this.name = name;
-    this.begin('incident', name, this.incident.begin);
-  }
-
-  /** Lets the fault of the incident happen to the real Raft. */
-  openRingleader(name) {
-    this.name = name;
-    this.begin('ringleader', name, this.incident.realBegin);
-    this.carryOut([THEN, ...this.incident.then], true);
-  }
-
-  /** Returns false if the address names nothing that this page has. */
-  openAddress(hash) {
-    const { kind, name, lines } = fromAddress(hash) || {};
-    const level = this.levels.named(name);
-    const lesson = this.chapters.flatMap((chapter) => chapter.lessons).find((each) => each.name === name);
-    const incident = this.incidents.find((each) => each.name === name);
-    const found = { free: { name: '' }, lesson, level, real: level, challenge: level, incident, ringleader: incident }[kind];
-    if (LISTS.includes(kind)) {
+  /** Opens what the address names: at the start, after the browser's Back or Forward, and for a pasted link. */
+  followAddress() {
+    const { hash } = location;
+    const { kind, name, lines } = fromAddress(hash) ?? {};
+    const subject = this.subjectOf(kind, name);
+    const work = history.state?.work && this.shelf.find(kind, name, history.state.work);
+    this.followsAddress = true;
+    if (work) {
+      this.enter(kind, name, work); // the work may be newer than the address
+    } else if (LISTS.includes(kind)) {
       this.open(kind);
-    } else if (!found) {
-      return false;
+    } else if (!subject) {
+      this.open('free');
+      put(element('notice'), 'text', hash ? BROKEN_LINK : '');
     } else if (kind === 'challenge') {
-      this.openLevel(name);
-      this.stepsToBeat = /^\d{1,4}$/.test(lines[0]) ? Number(lines[0]) : 0;
-      this.guide.show();
+      this.begin('level', subject.name, subject.begin, { stepsToBeat: /^\d{1,4}$/.test(lines[0]) ? Number(lines[0]) : 0 });
     } else if (lines.length > 0) {
-      this.begin(kind, found.name, lines);
+      this.begin(kind, subject.name, lines);
     } else {
-      const open = { lesson: this.openLesson, level: this.openLevel, incident: this.openIncident, ringleader: this.openRingleader }[kind];
-      (open || this.openFree).call(this, name);
+      this.open(kind, subject.name);
     }
-    return true;
+    this.followsAddress = false;
+    this.writeAddress();
   }
 
   /** Switches between the whole page and the lecture view, which has only the picture and the controls. */
@@ -216,8 +228,11 @@ class App {
 
   // ---- what the reader does
 
-  /** Carries out a line that the reader has chosen or typed. */
+  /** Carries out a line that the reader has chosen or typed. An incident takes its whole course first, so that it has a verdict. */
   act(line) {
+    if (this.clock.runsIncident) {
+      this.clock.finish();
+    }
     this.clock.forget();
     if (line === 'stabilize' && this.session.state.messages.length > 0) {
       this.showError('');
@@ -257,15 +272,21 @@ class App {
   goTo(at) {
     this.clock.forget();
     this.clock.plays = false;
-    this.session.goTo(at);
+    this.session.goTo(Math.max(this.earliest, at));
     this.showError('');
     this.draw(0);
     this.prepare();
   }
 
+  /** The reader cannot take back the start of a level or an incident. */
+  get earliest() {
+    const start = this.work && this.kind !== 'free' && this.kind !== 'lesson' ? this.startOf(this.kind, this.name) : [];
+    return this.session.beginsWith(start) ? start.length : 0;
+  }
+
   /** After how many lines undo leaves the reader. */
   get undone() {
-    return this.kind === 'lesson' ? this.lesson.undone(this.session) : Math.max(0, this.session.at - 1);
+    return this.kind === 'lesson' ? this.lesson.undone(this.session) : Math.max(this.earliest, this.session.at - 1);
   }
 
   undo() {
@@ -299,6 +320,7 @@ class App {
   /** An error stays until the reader does something else, even while time passes. */
   showError(text = '') {
     document.querySelectorAll('.error').forEach((place) => put(place, 'text', text));
+    put(element('notice'), 'text', '');
   }
 
   /** First the messages arrive, and then the nodes change and send others. */
@@ -317,8 +339,10 @@ class App {
     const { session } = this;
     const view = LISTS.includes(this.kind) ? 'list' : this.isStage ? 'stage' : 'whole';
     put(document.body, 'data-view', view);
+    put(document.body, 'data-kind', this.kind);
     this.cluster.zoom = view === 'stage' ? parseFloat(getComputedStyle(element('picture')).fontSize) / 14 : 1;
     this.guide.show();
+    this.drawTitle(session);
     this.drawNews(session);
     this.drawTransport(session);
     this.drawOptions();
@@ -332,6 +356,7 @@ class App {
     }
     this.wasOver = isOver;
     this.timeLine.show(session);
+    this.focus.keep();
     this.keepAddress();
   }
 
@@ -359,11 +384,18 @@ class App {
     }
   }
 
+  /** Only the lecture view shows this title. */
+  drawTitle({ variant }) {
+    const raft = !variant ? 'The real Raft' : this.kind === 'level' ? 'Raft without one of its rules' : 'Raft with the weakness of this report';
+    put(element('stage-title'), 'text', this.work ? this.subjectOf(this.kind, this.name).title + ' · ' + raft : '');
+  }
+
   drawNews(session) {
     // The lecture view has no guide, so its most important sentences stand above the picture.
-    const guided = this.isStage ? [...this.guide.box.querySelectorAll(STAGE_TEXTS)].map((part) => part.textContent) : [];
+    const guided = this.isStage ? [...this.guide.box.querySelectorAll(STAGE_TEXTS)].map((part) => part.dataset.summary ?? part.textContent) : [];
     const isStory = this.isStage && Boolean(this.guide.box.querySelector('.story'));
-    const lines = isStory ? guided : guided.length > 0 ? [guided[0], guided.slice(1, 4).join(' ')] : newsOf(session);
+    const details = guided.length === 1 && this.kind === 'level' ? newsOf(session) : guided.slice(1, 4); // a goal alone tells no news
+    const lines = isStory ? guided : guided.length > 0 ? [guided[0], details.join(' ')] : newsOf(session);
     const text = lines.join('\n');
     element('news').classList.toggle('broken', this.isStage && Boolean(this.guide.box.querySelector('.broken')));
     element('news').classList.toggle('long', isStory);
@@ -412,10 +444,11 @@ class App {
   writeAddress() {
     clearTimeout(this.keeping);
     this.keeping = 0;
-    const address = toAddress(this.kind, this.name, LISTS.includes(this.kind) ? [] : this.session.lines);
+    this.saveWork();
+    const address = toAddress(this.kind, this.name, this.work ? this.clock.finalLines : []);
     element('whole').href = linkTo(address);
-    if (!IS_EMBEDDED) { // an embedded page begins as its author wanted, each time that it is loaded
-      history.replaceState(null, '', linkTo(address, this.isStage ? STAGE_QUERY : ''));
+    if (!IS_EMBEDDED) {
+      history.replaceState({ work: this.work?.id }, '', linkTo(address, this.isStage ? STAGE_QUERY : ''));
     }
     return address;
   }
@@ -427,8 +460,8 @@ class App {
       play: () => this.clock.toggle(), step: () => this.step(), write: () => this.write(),
       undo: () => this.undo(), redo: () => this.redo(),
       'help-open': () => element('help').showModal(),
-      lead: () => this.guide.large?.click(), enlarge: () => this.setStage(true), shrink: () => this.setStage(false),
-      options: (click) => this.guide.works.get(click.target.dataset.option)?.(),
+      lead: (click) => this.guide.press(this.guide.large, click), enlarge: () => this.setStage(true), shrink: () => this.setStage(false),
+      options: (click) => click.detail < 2 && this.guide.works.get(click.target.dataset.option)?.(),
       'copy-script': () => copy(element('copy-script'), this.session.script('Write here what this script shows.')),
       'copy-address': () => copyLink(element('copy-address'), linkTo(this.writeAddress())),
       'copy-embed': () => copyLink(element('copy-embed'), embedCode(this.writeAddress())),
@@ -453,7 +486,8 @@ class App {
     });
     window.addEventListener('keydown', (key) => this.onKey(key));
     window.addEventListener('resize', () => this.draw(0));
-    window.addEventListener('hashchange', (change) => this.openAddress(new URL(change.newURL).hash));
+    window.addEventListener('popstate', () => this.followAddress());
+    window.addEventListener('pagehide', () => this.saveWork());
   }
 
   onKey(key) {
@@ -481,13 +515,18 @@ class App {
 
   step() {
     const next = nextEvent(this.session.state);
-    if (next) {
+    if (this.clock.runsIncident) {
+      this.clock.finish(); // the rest of the incident is the next step
+    } else if (next) {
       this.clock.plays = false;
       this.act(next);
     }
   }
 
   write() {
+    if (this.clock.runsIncident) {
+      this.clock.finish(); // afterwards, another node may lead
+    }
     const leader = leaderOf(this.session.state);
     if (leader) {
       this.act('propose ' + leader.id + ' ' + nextValue(this.session.state));

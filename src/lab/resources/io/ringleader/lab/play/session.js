@@ -58,6 +58,20 @@ class Session {
     return answer;
   }
 
+  /**
+   * Carries out lines until one is not possible, and returns a sentence about that line. From the line "skipsFrom" on, such
+   * lines are left out instead.
+   */
+  runAll(lines, skipsFrom) {
+    for (const line of lines) {
+      const { error } = this.run(line);
+      if (error && !this.lines.includes(skipsFrom)) {
+        return 'The page has stopped before the line “' + line + '”. ' + error;
+      }
+    }
+    return '';
+  }
+
   /** Brings the engine to where the reader is, but carries out at most so many lines. Returns whether lines are left. */
   catchUp(most = Infinity) {
     if (Session.running !== this || this.done > this.at) {

@@ -96,7 +96,6 @@ class PlayMouseIT extends PlayReader {
     @Test
     void aLevelBeginsAgainAtItsStartAndItsHintsWork() throws Exception {
         open("#level/the-wrong-leader/");
-        click("#undo");
         inMenuOf(2, "crash 2");
         inMenuOf(3, "crash 3");
         for (int hint = 0; hint < 4; hint++) {
@@ -110,6 +109,132 @@ class PlayMouseIT extends PlayReader {
         choose("do 0");
         choose("do 1");
         assertThat(text("#guide h2")).isEqualTo("You broke it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#level/the-wrong-leader/", "#incident/one-way-only/"})
+    void nothingGoesBackBeforeTheStart(String address) throws Exception {
+        open(address);
+        String last = text("#lines [aria-current] code");
+
+        browser.press("u");
+        click("#lines li");
+
+        assertThat(text("#lines [aria-current] code")).isEqualTo(last);
+        assertThat(has("#undo:disabled")).isTrue();
+    }
+
+    @Test
+    void aDoubleClickRunsAHintOnce() throws Exception {
+        open("#level/two-leaders/");
+        choose("hint");
+        choose("hint");
+
+        browser.doubleClick("[data-work='do 0']");
+        browser.evaluate("app.clock.finish()");
+
+        assertThat(all("#lines code"))
+                .isEqualTo(browser.evaluate("[...app.level.begin, ...app.level.steps[0].commands]"));
+    }
+
+    /** The first press comes while the incident takes its course. */
+    @ParameterizedTest
+    @ValueSource(strings = {"s", " ", "w"})
+    void theVerdictOfAnIncidentAppearsAndStaysWhileTheReaderGoesOn(String key) throws Exception {
+        open("#incident/one-way-only/");
+        browser.evaluate("app.clock.speed = 60000");
+        click("[data-work='choice 2']");
+        assertThat(text("#guide")).contains("takes its course");
+
+        browser.press(key);
+        assertThat(text("#guide")).contains("You saved it");
+        click("#step");
+
+        assertThat(all("#lines code").getLast()).doesNotStartWith("client");
+        assertThat(text("#guide")).contains("You saved it");
+    }
+
+    @Test
+    void aHandoverSavesOneWayOnlyAsItsTextSays() throws Exception {
+        open("#incident/one-way-only/");
+        assertThat(text("#guide")).contains("only at its console");
+
+        inMenuOf(1, "transfer 1 2");
+        choose("go-on");
+
+        assertThat(text("#guide")).contains("You saved it", "Node 1 can still send");
+    }
+
+    @Test
+    void theFocusReturnsToTheLargeButtonAfterACrash() throws Exception {
+        open("");
+
+        enter("[data-work=crash]");
+        assertThat(focused()).isEqualTo("guide");
+        browser.evaluate("app.act('timeout 2'), app.act('stabilize'), app.clock.finish()");
+
+        assertThat(focused()).isEqualTo("write");
+    }
+
+    @Test
+    void theFocusGoesToTheCommandsOfTheLastHint() throws Exception {
+        open("#level/the-wrong-leader/");
+
+        enter("[data-work=hint]");
+        while (focused().equals("hint")) {
+            browser.press("Enter");
+        }
+
+        assertThat(focused()).isEqualTo("do 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', data-work, again", "?stage, data-option, play"})
+    void theFocusStaysOnAButtonAfterAChoice(String view, String attribute, String button) throws Exception {
+        open(view + "#incident/one-way-only/");
+
+        enter("[" + attribute + "='choice 0']");
+        browser.evaluate("app.clock.finish()");
+
+        assertThat(focused()).isEqualTo(button);
+    }
+
+    @Test
+    void theFocusStaysInThePictureAfterItsMessageIsLost() throws Exception {
+        open("#free//nodes+3;start+1+2+3;timeout+1");
+
+        enter("[data-message]");
+        enter("[data-line^=drop]");
+
+        assertThat(browser.evaluate("document.activeElement.dataset.node")).isEqualTo("1");
+    }
+
+    private static void enter(String selector) throws InterruptedException {
+        browser.evaluate("document.querySelector(" + quoted(selector) + ").focus()");
+        browser.press("Enter");
+    }
+
+    private static String focused() throws InterruptedException {
+        return (String) browser.evaluate("document.activeElement.dataset.work ?? document.activeElement.id");
+    }
+
+    @Test
+    void theLectureViewSaysWhichRaftRunsInALevelAndWhatHappened() throws Exception {
+        open("?stage#level/two-leaders/");
+        String title = (String) browser.evaluate("app.level.title");
+        assertThat(shownText())
+                .contains(title + " · Raft without one of its rules", "Your goal")
+                .contains((String) browser.evaluate("app.level.situation"));
+
+        browser.evaluate("app.carryOut(app.level.steps.flatMap(step => step.commands)), app.clock.finish()");
+        assertThat(shownText()).contains("You broke it", "Election Safety");
+
+        browser.evaluate("app.guide.works.get('real')()");
+        assertThat(shownText()).contains(title + " · The real Raft", "The real Raft holds", "first differ at");
+    }
+
+    private static String shownText() throws InterruptedException {
+        return (String) browser.evaluate("document.body.innerText");
     }
 
     @Test
@@ -154,7 +279,7 @@ class PlayMouseIT extends PlayReader {
 
         browser.evaluate("app.clock.pass()");
 
-        assertThat(browser.evaluate("document.body.innerText")).asString().contains("There is no node 7");
+        assertThat(shownText()).contains("There is no node 7");
     }
 
     @Test
@@ -205,7 +330,7 @@ class PlayMouseIT extends PlayReader {
 
         click(button);
 
-        assertThat(browser.evaluate("document.body.innerText")).asString().contains("Others cannot open this link");
+        assertThat(shownText()).contains("Others cannot open this link");
         assertThat((Double) browser.evaluate("element('only-here').getBoundingClientRect().bottom - innerHeight"))
                 .as("pixels of the warning below the window")
                 .isLessThan(1);

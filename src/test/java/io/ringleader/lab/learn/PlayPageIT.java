@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Opens the page of {@code make play} in a browser, plays lessons and levels, and types lines. */
 @Tag("long")
@@ -57,7 +59,7 @@ class PlayPageIT extends PlayReader {
     @Test
     void aLevelIsBrokenByItsSolutionOnly() throws Exception {
         open("");
-        browser.evaluate("app.openLevel(app.levels.all[0].variant)");
+        browser.evaluate("app.open('level', app.levels.all[0].name)");
         for (Object line : (List<?>) browser.evaluate("app.level.steps.flatMap(step => step.commands)")) {
             type((String) line);
         }
@@ -169,6 +171,114 @@ class PlayPageIT extends PlayReader {
 
         assertThat(covered).as("labels under nodes").isEqualTo(List.of());
         assertThat(indexes).hasSize(12).startsWith("1");
+    }
+
+    @Test
+    void onAPhoneTheButtonOfFigure7StaysInItsPlaceBelowTheLogs() throws Exception {
+        browser.size(390, 660, true); // the browser takes the rest of the screen
+        open("#lesson/figure-7/");
+        Object place = browser.evaluate("JSON.stringify(app.guide.large.getBoundingClientRect())");
+
+        while (has("[data-work=next]")) {
+            assertThat(browser.evaluate("""
+                    [app.guide.large, ...document.querySelectorAll('#logs .entry')].every(each => {
+                      const box = each.getBoundingClientRect();
+                      return document.elementFromPoint(box.x + box.width / 2, box.bottom - 2)?.closest('.large, #logs');
+                    })"""))
+                    .as("the button and all entries are visible")
+                    .isEqualTo(true);
+            choose("next");
+            assertThat(browser.evaluate("JSON.stringify(app.guide.large.getBoundingClientRect())"))
+                    .isEqualTo(place);
+        }
+    }
+
+    @Test
+    void aWonLevelIsStillWonAfterTheRealRaftATabAndAReload() throws Exception {
+        open(TWO_LEADERS_SOLVED);
+        List<String> solution = all("#lines code");
+
+        choose("real");
+        choose("broken");
+        assertThat(all("#lines code")).isEqualTo(solution);
+        click("[data-open=lessons]");
+        browser.reload();
+        click("[data-open=levels]");
+        choose("level " + browser.evaluate("app.levels.named('two-leaders').variant"));
+
+        assertThat(text("#guide h2")).isEqualTo("You broke it");
+        assertThat(all("#lines code")).isEqualTo(solution);
+    }
+
+    @Test
+    void aReloadKeepsTheLastLineTheUndoneLinesAndTheHints() throws Exception {
+        open("#level/two-leaders/");
+        choose("hint");
+        browser.evaluate("app.act('crash 1'), app.act('crash 2'), app.undo()");
+
+        browser.reload();
+
+        assertThat(all("#lines code")).endsWith("crash 1", "crash 2");
+        assertThat(text("#lines [aria-current] code")).isEqualTo("crash 1");
+        assertThat(all("#guide .hint")).hasSize(1);
+    }
+
+    @Test
+    void backAndForwardVisitEachPlaceWithItsWork() throws Exception {
+        open("#lessons//");
+        choose("lesson lost-leader");
+        next();
+        List<String> lines = all("#lines code");
+        click("[data-open=levels]");
+
+        travel("history.back()");
+        assertThat(all("#lines code")).isEqualTo(lines);
+        travel("history.back()");
+        assertThat(text("#guide h2")).isEqualTo("Lessons");
+        travel("history.go(2)");
+        assertThat(text("#guide h2")).isEqualTo("Break it yourself");
+    }
+
+    @Test
+    void backReturnsToTheWorkThatAPastedLinkHasReplaced() throws Exception {
+        open(TWO_LEADERS_SOLVED);
+        travel("location.hash = '#challenge/two-leaders/3'");
+        assertThat(text("#guide")).contains("needed 3 steps");
+
+        travel("history.back()");
+
+        assertThat(text("#guide h2")).isEqualTo("You broke it");
+    }
+
+    private static void travel(String statement) throws InterruptedException {
+        browser.evaluate("new Promise(done => { addEventListener('popstate', () => done()); " + statement + "; })");
+    }
+
+    @Test
+    void aLinkThatIsCopiedDuringAStepShowsThatStep() throws Exception {
+        open("#lesson/lost-leader/");
+        String address = (String) browser.evaluate("""
+                for (app.next(); app.clock.settling < 0; app.next());
+                app.writeAddress()""");
+        browser.evaluate("app.clock.finish()");
+        String step = text("#guide");
+
+        openAnEmptyPage();
+        open(address);
+
+        assertThat(text("#guide")).isEqualTo(step).doesNotContain("left the path");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'#level/no-such-level/', This link is cut off",
+        "'#less', This link is cut off",
+        "'#free//nodes+3;sta', before the line “sta”"
+    })
+    void aBrokenLinkSaysSo(String address, String notice) throws Exception {
+        open(address);
+
+        assertThat(browser.evaluate("document.body.innerText")).asString().contains(notice);
     }
 
     @Test

@@ -30,6 +30,9 @@ abstract class PlayReader {
 
     @BeforeEach
     void openAnEmptyPage() throws Exception {
+        // The next page is for a new reader. The page saves its work in an earlier listener.
+        browser.evaluate(
+                "addEventListener('pagehide', () => location.protocol === 'about:' || sessionStorage.clear())");
         // The browser would not load the page again if only the part of the address after the # is new.
         browser.open(URI.create("about:blank"));
     }
