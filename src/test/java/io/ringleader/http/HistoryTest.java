@@ -119,6 +119,7 @@ class HistoryTest {
     void itKnowsTheCommandsOfProxies() {
         OneThreadCluster proxied = OneThreadCluster.forProxies(5, options -> options.partitions = 1);
         new SimProxy(proxied, 1).awaitReady().client().ask("delete a");
+        proxied.runMillis(200); // until the proxy has reported the command
 
         assertThat(proxied.nodes())
                 .map(node -> new History().message(node, Optional.of(proxied.facts(node))))

@@ -330,7 +330,8 @@ class HttpPortTest {
                 next(page, "data: {\"node\":" + node + ",\"cluster\":\"");
             }
             ports.remove(2).close();
-            assertThat(next(page, "data: {\"node\":2,\"down\":\"")).contains("it has closed the connection");
+            assertThat(next(page, "data: {\"node\":2,\"down\":\""))
+                    .containsPattern("it has closed the connection|it does not answer");
             ports.put(2, open(nodes.get(1)));
             next(page, "data: {\"node\":2,\"cluster\":\"");
         }

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Test;
 
 /** What nodes tell the status page about proxies. */
 class LinkFactsTest {
+    /** Within this time, a proxy has reported its commands. */
+    private static final long REPORT_MILLIS = 200;
+
     private static long sum(OneThreadCluster cluster, Function<LinkFacts, Histogram> kind) {
         return cluster.nodes().stream()
                 .flatMap(node -> kind.apply(cluster.facts(node).links()).counts().stream())
@@ -26,9 +29,11 @@ class LinkFactsTest {
         TextClient client = new SimProxy(cluster, 1).awaitReady().client();
 
         OneThreadCluster.setKeys(client, 20, number -> "value");
+        cluster.runMillis(REPORT_MILLIS);
         for (int i = 0; i < 7; i++) {
             client.ask("get key" + i);
         }
+        cluster.runMillis(REPORT_MILLIS);
 
         assertThat(sum(cluster, LinkFacts::writes)).isEqualTo(20);
         assertThat(sum(cluster, LinkFacts::reads)).isEqualTo(7);
