@@ -173,14 +173,11 @@ class App {
     this.shelf.save();
   }
 
-  /** Goes to the start of what is open. Redo still works, unless the work came from a link with another start. */
+  /** Begins a new work at the start. Redo repeats the old lines, unless they came from a link with another start. */
   beginAgain() {
     const start = this.startOf(this.kind, this.name);
-    if (this.session.beginsWith(start)) {
-      this.goTo(start.length);
-    } else {
-      this.begin(this.kind, this.name, start);
-    }
+    const lines = this.session.beginsWith(start) ? this.session.steps.map((step) => step.line) : start;
+    this.begin(this.kind, this.name, lines, { at: start.length, stepsToBeat: this.work.stepsToBeat });
   }
 
   /** Opens what the address names: at the start, after the browser's Back or Forward, and for a pasted link. */

@@ -250,6 +250,17 @@ class PlayPageIT extends PlayReader {
         assertThat(text("#guide h2")).isEqualTo("You broke it");
     }
 
+    @Test
+    void backReturnsToASolutionAfterASecondAttempt() throws Exception {
+        open(TWO_LEADERS_SOLVED);
+        choose("again");
+        type("crash 1");
+
+        travel("history.back()");
+
+        assertThat(text("#guide h2")).isEqualTo("You broke it");
+    }
+
     private static void travel(String statement) throws InterruptedException {
         browser.evaluate("new Promise(done => { addEventListener('popstate', () => done()); " + statement + "; })");
     }
