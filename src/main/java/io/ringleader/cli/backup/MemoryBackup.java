@@ -20,6 +20,8 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +60,7 @@ final class MemoryBackup {
     /** The applied index of each copied partition; the lower index if the partition was read twice. */
     private final SortedMap<Integer, Long> copied = new TreeMap<>();
 
-    /** The nodes that have not sent a partition in time, because their disks hang. */
+    /** The nodes that have not answered their last request in time, because their disks hang. */
     private final Set<Integer> stuck = new TreeSet<>();
 
     private boolean hasWarned;
@@ -142,17 +144,29 @@ final class MemoryBackup {
         hasWarned = true;
     }
 
-    /** Tries one replica after the other. Returns false if no replica has sent the partition. */
+    /**
+     * Tries one replica after the other. Returns false if no replica has sent the partition. A stuck node is postponed while
+     * another source remains, and then gets the full timeout, because it may have the last copy.
+     */
     private boolean copy(int partition) throws IOException {
         out.flush();
         long begin = file.position();
-        for (NodeReport replica : before.sources(partition)) {
+        Deque<NodeReport> sources = new ArrayDeque<>(before.sources(partition));
+        Set<Integer> postponed = new TreeSet<>();
+        while (!sources.isEmpty()) {
+            NodeReport replica = sources.remove();
             NodeTarget node = cluster.nodes().get(before.nodes().indexOf(replica));
             try (NodeConnection connection = new NodeConnection(node, login, NodeConnection.LONG_TIMEOUT_MILLIS)) {
                 String request = "backup " + partition + (replica.writesByPage() ? " unordered" : " state");
                 connection.send(request + "\r\n");
-                requireProgress(replica, connection);
+                if (!sources.isEmpty() && !postponed.contains(replica.id()) && isStuck(replica, connection)) {
+                    stuck.add(replica.id());
+                    postponed.add(replica.id());
+                    sources.add(replica);
+                    throw new IOException("its disk hangs");
+                }
                 long aheadMillis = numberAfter("STATE ", connection.line());
+                stuck.remove(replica.id());
                 copy(
                         new SnapshotDecoder(partition, cluster.ring().partitions(), new Pieces(connection)::read),
                         aheadMillis);
@@ -171,12 +185,9 @@ final class MemoryBackup {
     }
 
     /** Without this check, each partition would cost a long timeout at each hanging disk. */
-    private void requireProgress(NodeReport node, NodeConnection connection) throws IOException {
-        if (node.doesDiskHang()
-                && connection.isQuiet(stuck.contains(node.id()) ? HANGING_DISK_MILLIS / 20 : HANGING_DISK_MILLIS)) {
-            stuck.add(node.id());
-            throw new IOException("its disk hangs");
-        }
+    private boolean isStuck(NodeReport node, NodeConnection connection) throws IOException {
+        return node.doesDiskHang()
+                && connection.isQuiet(stuck.contains(node.id()) ? HANGING_DISK_MILLIS / 20 : HANGING_DISK_MILLIS);
     }
 
     /** If the partition has prepared transactions, the first call only notes its votes. */

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("check")
 class BackupAtHangingDisksTest {
@@ -39,10 +40,13 @@ class BackupAtHangingDisksTest {
 
     /** The command is killed after 17 s. */
     private long backUp() throws Exception {
+        return backUp(17_000, new PrintWriter(terminal));
+    }
+
+    private long backUp(long millis, PrintWriter out) throws Exception {
         try (SeekableByteChannel file = Files.newByteChannel(
                 directory.resolve("backup"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            return new RunningCluster(cluster.config(), new Terminal(cluster, 17_000))
-                    .backUp(file, new PrintWriter(terminal));
+            return new RunningCluster(cluster.config(), new Terminal(cluster, millis)).backUp(file, out);
         }
     }
 
@@ -79,14 +83,34 @@ class BackupAtHangingDisksTest {
         assertThat(cluster.nowMillis() - beganMillis).isLessThan(1_000);
     }
 
-    @Test
-    void aBackupReadsTheMemoryOfANodeWithoutFilesWhileTheOtherDisksHang() throws Exception {
+    private void loseFilesOfNode3AndStallOtherDisks(long millis) {
         start(2);
         cluster.disk(3).paths().forEach(cluster.disk(3)::remove);
         cluster.runMillis(3_000);
-        List.of(1, 2).forEach(node -> cluster.stallDisk(node, FOR_EVER_MILLIS));
+        List.of(1, 2).forEach(node -> cluster.stallDisk(node, millis));
         cluster.runMillis(3_000);
+    }
+
+    @Test
+    void aBackupReadsTheMemoryOfANodeWithoutFilesWhileTheOtherDisksHang() throws Exception {
+        loseFilesOfNode3AndStallOtherDisks(FOR_EVER_MILLIS);
         assertThat(backUp()).isEqualTo(ITEMS);
         assertThat(terminal.toString()).contains("reads the memory");
+    }
+
+    /** The remaining node answers after 7 s. It is the first or the second source. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theLastSourceGetsTheFullTimeoutAlthoughItsDiskHangs(int dead) throws Exception {
+        loseFilesOfNode3AndStallOtherDisks(10_000);
+        PrintWriter out = new PrintWriter(terminal) {
+            @Override
+            public void println(String line) {
+                if (line.contains("reads the memory")) {
+                    List.of(dead, 3).forEach(cluster::kill);
+                }
+            }
+        };
+        assertThat(backUp(120_000, out)).isEqualTo(ITEMS);
     }
 }
