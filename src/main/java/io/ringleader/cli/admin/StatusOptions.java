@@ -51,14 +51,15 @@ final class StatusOptions {
         }
     }
 
-    StatusQuestion question(int timeoutMillis) throws ConfigException {
+    /** @param mayWait whether silent nodes may get more time, unless the user has given a timeout */
+    StatusQuestion question(int timeoutMillis, boolean mayWait) throws ConfigException {
         if ((file == null) == addresses.isEmpty()) {
             throw wrong("Give either --config or --node.");
         }
         if (timeoutMillis < 1) {
             throw wrong("--timeout is " + timeoutMillis + " but must be positive.");
         }
-        boolean isPatient = !command.commandLine().getParseResult().hasMatchedOption("--timeout");
+        boolean isPatient = mayWait && !command.commandLine().getParseResult().hasMatchedOption("--timeout");
         if (file == null) {
             List<NodeTarget> targets = addresses.stream()
                     .map(address -> new NodeTarget(0, address, parse(address)))

@@ -62,7 +62,7 @@ public final class WhereCommand extends Subcommand {
         cluster.defaultTo(Path.of(LOCAL_FILE));
         KeyLocation location = KeyLocation.of(
                 key,
-                cluster.question(timeoutMillis)
+                cluster.question(timeoutMillis, true)
                         .askWhile(poll -> awaitsElection(KeyLocation.of(key, poll.reports())))
                         .reports());
         if (json) {
