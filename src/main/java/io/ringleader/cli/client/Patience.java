@@ -3,8 +3,8 @@ package io.ringleader.cli.client;
 import io.ringleader.config.RingRecord;
 import io.ringleader.ring.Ring;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -34,6 +34,19 @@ public enum Patience {
     /** Returns the reports in the order of the targets, see {@link NodeTarget#ask}. */
     public List<NodeReport> ask(List<NodeTarget> targets, Members members) throws InterruptedException {
         return ask(millis -> NodeTarget.ask(targets, members.login(), millis), FIRST_MILLIS, members.outside());
+    }
+
+    /**
+     * Asks in a loop. If the last round already lacked a report, this round asks only once, and does not repeat the note.
+     *
+     * @param last the reports of the last round; empty in the first round
+     */
+    public List<NodeReport> askAgain(List<NodeReport> last, List<NodeTarget> targets, Members members)
+            throws InterruptedException {
+        return !last.isEmpty() && !suffice(last)
+                ? askPastThaw(
+                        millis -> NodeTarget.ask(targets, members.login(), millis), LAST_MILLIS, members.outside())
+                : ask(targets, members);
     }
 
     public List<NodeReport> ask(Question question, int firstMillis, Outside outside) throws InterruptedException {
@@ -70,16 +83,21 @@ public enum Patience {
         Optional<RingRecord> ring = NodeReport.ringOf(reports);
         return switch (this) {
             case FOR_THE_RING -> ring.isPresent();
-            case FOR_QUORUMS -> ring.isPresent() && hasQuorums(ring.get().ring(), reports);
+            case FOR_QUORUMS -> ring.isPresent() && hasQuorums(ring.get(), reports);
             case FOR_EACH_NODE -> reports.stream().allMatch(NodeReport::isUp);
         };
     }
 
-    private static boolean hasQuorums(Ring ring, List<NodeReport> reports) {
-        Set<Integer> up =
-                reports.stream().filter(NodeReport::isUp).map(NodeReport::id).collect(Collectors.toSet());
-        return IntStream.range(0, ring.partitions())
-                .mapToObj(ring::replicas)
-                .allMatch(nodes -> 2 * nodes.stream().filter(up::contains).count() > nodes.size());
+    /** A node that was not asked does not count as down. An unknown address without an answer may belong to any such node. */
+    private static boolean hasQuorums(RingRecord record, List<NodeReport> reports) {
+        Map<Integer, Boolean> isUp = reports.stream()
+                .collect(Collectors.toMap(node -> node.idIn(record), NodeReport::isUp, Boolean::logicalOr));
+        long unknown = reports.stream().filter(node -> node.idIn(record) == 0).count();
+        Ring ring = record.ring();
+        return IntStream.range(0, ring.partitions()).mapToObj(ring::replicas).allMatch(nodes -> {
+            long up = nodes.stream().filter(id -> isUp.getOrDefault(id, false)).count();
+            long unasked = nodes.stream().filter(id -> !isUp.containsKey(id)).count();
+            return 2 * (up + Math.max(0, unasked - unknown)) > nodes.size();
+        });
     }
 }

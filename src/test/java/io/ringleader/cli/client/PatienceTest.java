@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringleader.cli.admin.RingChange;
 import io.ringleader.cli.backup.RunningCluster;
 import io.ringleader.lab.sim.Terminal;
+import io.ringleader.loop.Reason;
 import io.ringleader.node.OneThreadCluster;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -13,9 +14,13 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands meet nodes that answer late, or never. A simulated terminal asks one node after the other. */
 class PatienceTest {
@@ -79,5 +84,19 @@ class PatienceTest {
         cluster.kill(1);
         assertThat(cluster.millisOf(() -> assertThatThrownBy(members::find).hasMessageContaining("node 1 at ")))
                 .isLessThan(1_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true, false", "2, false, false", "3, true, true", "3, false, true"})
+    void aNodeThatWasNotAskedDoesNotCountAsDown(int asked, boolean areAddressesInRing, boolean waits)
+            throws InterruptedException {
+        start(3);
+        List<NodeReport> reports =
+                new ArrayList<>(NodeTarget.ask(members.given().subList(0, 1), members.login(), 2_000));
+        for (NodeTarget node : members.given().subList(1, asked)) {
+            reports.add(
+                    NodeReport.silent(0, areAddressesInRing ? node.name() : "alias:" + node.id(), Reason.NO_ANSWER));
+        }
+        assertThat(Patience.FOR_QUORUMS.missesSilentNode(reports)).isEqualTo(waits);
     }
 }

@@ -306,8 +306,10 @@ class RecoveryTest {
         lose(1);
         cluster.world().cutBetween(OneThreadCluster.CLIENTS, OneThreadCluster.host(2));
 
-        assertThatThrownBy(() -> command(600_000).plan())
+        Terminal terminal = new Terminal(cluster, 90_000);
+        assertThatThrownBy(new Recovery(cluster.config(), terminal)::plan)
                 .hasMessageContaining("node 2 runs, because node 3 reaches it");
+        assertThat(terminal.notes).hasSize(1);
     }
 
     @Test

@@ -9,14 +9,17 @@ import static io.ringleader.node.repartition.StockedCluster.SWITCH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringleader.cli.client.Members;
 import io.ringleader.cli.repartition.Repartition;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.SimProxy;
+import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.status.ReplicaReport;
 import io.ringleader.ring.Ring;
 import io.ringleader.store.command.Closure;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,6 +148,34 @@ class RepartitionStepsTest {
         assertThat(cluster.millisOf(
                         () -> assertThatThrownBy(cluster::repartition).hasMessageContaining("--without 1")))
                 .isBetween(600_000L, 610_000L);
+    }
+
+    @Tag("check")
+    @Test
+    void eachDeathGetsItsOwnTenMinutes() throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(1, 1);
+        for (String step : List.of(DRAIN, CUT)) {
+            cluster.before(step, () -> {
+                cluster.kill(1);
+                cluster.world().after(350_000, () -> cluster.start(1));
+            });
+        }
+        assertThat(cluster.repartition().missed()).isEmpty();
+        cluster.requireHealth(8);
+    }
+
+    @Tag("check")
+    @Test
+    void theCommandWaitsForASlowNodeLikeAllCommands() throws InterruptedException {
+        StockedCluster cluster = new StockedCluster(3, 3);
+        Terminal terminal = new Terminal(cluster, 60_000);
+        Members members = Members.of(cluster.config(), terminal);
+        cluster.before(SWITCH, () -> cluster.pause(3, 9_000));
+        Repartition command = new Repartition(
+                members, cluster.config().peerSecret(), StockedCluster.EIGHT, Set.of(), cluster::onLine);
+        command.plan();
+        assertThat(command.carryOut().missed()).isEmpty();
+        assertThat(terminal.notes).singleElement().asString().startsWith("Waiting for an answer from node 3 at ");
     }
 
     @Test

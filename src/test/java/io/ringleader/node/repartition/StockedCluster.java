@@ -78,7 +78,7 @@ public final class StockedCluster extends OneThreadCluster {
                 Members.of(file(ring()), new Terminal(this, 900_000)), secret, target, Set.of(without), this::onLine);
     }
 
-    private void onLine(String line) {
+    void onLine(String line) {
         lines.add(line);
         Optional.ofNullable(events.remove(line.strip().split(" ", 2)[0])).ifPresent(Runnable::run);
     }
