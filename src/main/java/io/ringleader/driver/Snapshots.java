@@ -9,6 +9,7 @@ import io.ringleader.raft.SnapshotPoint;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /** Takes, sends and receives snapshots (§7). It runs on the Raft thread, and leaves slow work to the apply thread. */
 final class Snapshots {
@@ -72,7 +73,7 @@ final class Snapshots {
         Task saved = () -> {
             isSaving = false;
             if (index > raft.snapshot().index()) { // otherwise the leader has sent a newer snapshot meanwhile
-                raft.snapshotTaken(index, isNeededByFollower(index) ? DELAY_FACTOR * dueBytes : logBytes / 4);
+                raft.snapshotTaken(index, Math.clamp(neededBytes(index), logBytes / 4, DELAY_FACTOR * dueBytes));
             }
         };
         applyThread.add(
@@ -88,11 +89,20 @@ final class Snapshots {
         return Math.max(logBytes, lastFileBytes / 2);
     }
 
-    /** Suppose a follower has just installed the previous snapshot: without the entries since then, it would need another. */
-    private boolean isNeededByFollower(long index) {
-        return raft.followers().stream()
-                .anyMatch(follower ->
-                        follower.sync() == Progress.State.REPLICATE && raft.matchIndex(follower.server()) < index);
+    /**
+     * Returns the size of the entries up to the index that the slowest follower lacks. Suppose a follower has just installed the
+     * previous snapshot: without the entries since then, it would need another.
+     */
+    private long neededBytes(long index) {
+        long matchIndex = raft.followers().stream()
+                .filter(follower -> follower.sync() == Progress.State.REPLICATE)
+                .mapToLong(follower -> raft.matchIndex(follower.server()))
+                .filter(match -> match >= raft.logBase().index())
+                .min()
+                .orElse(index);
+        return LongStream.rangeClosed(matchIndex + 1, index)
+                .map(each -> raft.entry(each).sizeBytes())
+                .sum();
     }
 
     /** Call this when the log on disk names a new snapshot. The apply thread first loads the files that it needs. */

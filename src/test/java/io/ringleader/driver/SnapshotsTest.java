@@ -17,11 +17,12 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Replica 1 leads alone, and fills replica 2. Both run in one thread, with real files and simulated time. */
+/** Replica 1 leads alone, and fills new replicas. All run in one thread, with real files and simulated time. */
 @Tag("check")
 class SnapshotsTest {
     private static final int MIB = 1 << 20;
@@ -31,6 +32,7 @@ class SnapshotsTest {
     Path directory;
 
     private final List<Message> inFlight = new ArrayList<>();
+    private final List<Owner> running = new ArrayList<>();
     private Owner leader;
     private Owner learner;
     private long nowNanos;
@@ -91,6 +93,7 @@ class SnapshotsTest {
     void elect() throws IOException {
         leader = new Owner(Created.voter(1, List.of(1L)));
         learner = new Owner(Created.learner(2));
+        running.addAll(List.of(leader, learner));
         while (!leader.raft.isLeader()) {
             roundTrip(0);
         }
@@ -118,14 +121,33 @@ class SnapshotsTest {
         assertThat(leader.raft.lastIndex() - learner.raft.lastIndex()).isLessThanOrEqualTo(2L * writtenMib);
     }
 
+    @Test
+    void theLeaderKeepsOnlyTheEntriesThatAFollowerLacks() throws IOException {
+        running.add(new Owner(Created.learner(3)));
+        leader.raft.changeVoters(
+                new Configuration(leader.raft.configuration().version() + 1, List.of(1L, 2L, 3L)), nowNanos);
+        for (int i = 0; i < 20; i++) {
+            roundTrip(0);
+        }
+        roundTrip(1);
+        running.removeLast();
+        while (leader.raft.snapshot().index() == 0) {
+            roundTrip(1);
+        }
+
+        assertThat(leader.raft.logBase().index()).isPositive().isEqualTo(leader.raft.matchIndex(3));
+    }
+
     private void roundTrip(int writtenMib) throws IOException {
         nowNanos += ROUND_TRIP_NANOS;
         for (int i = 0; i < writtenMib; i++) {
             leader.raft.propose(Blobs.put(writes++, MIB));
         }
-        for (Owner owner : List.of(leader, learner)) {
-            List<Message> arrived = List.copyOf(inFlight);
-            inFlight.clear();
+        for (Owner owner : running) {
+            List<Message> arrived = inFlight.stream()
+                    .filter(message -> message.to() == owner.raft.id())
+                    .toList();
+            inFlight.removeIf(message -> message.to() == owner.raft.id());
             arrived.forEach(message -> owner.raft.receive(message, nowNanos));
             owner.runBurst();
         }
