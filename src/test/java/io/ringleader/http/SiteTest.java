@@ -3,7 +3,15 @@ package io.ringleader.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringleader.lab.sim.TextClient;
+import io.ringleader.node.status.NodeFacts;
+import io.ringleader.node.status.ReplicaFacts;
+import io.ringleader.node.status.ReplicaReport.Role;
 import io.ringleader.node.status.ReplicaReport.Standing;
+import io.ringleader.node.status.ReplicaReport.Sync;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class SiteTest {
@@ -108,6 +116,62 @@ class SiteTest {
             assertThat(cluster.get(node, "/caughtupz", 200)).isEqualTo("caught up\n");
         }
         assertThat(isAnyRaftBehind()).isTrue();
+    }
+
+    /** The banner warns of a partition that is unwell for 2 s. */
+    @Test
+    void fiveHundredSetsASecondAndAHandoverCauseNoWarning() {
+        cluster.withLatency().runMillis(500);
+        TextClient client = cluster.client(1);
+        List<Integer> firstLeaders = leaders();
+        List<String> answers = new ArrayList<>();
+        long[] unwellMillis = new long[firstLeaders.size()];
+        boolean hasLagged = false;
+        long beganMillis = cluster.nowMillis();
+        int sent = 0;
+        for (long endMillis = beganMillis + 30_000; cluster.nowMillis() < endMillis; ) {
+            long lookedMillis = cluster.nowMillis();
+            for (; sent <= (lookedMillis - beganMillis) / 2; sent++) {
+                client.send(TextClient.set("k" + sent % 50, 0, "v"), answers::add);
+            }
+            cluster.runMillis(7);
+            hasLagged |= isAnyRaftBehind();
+            List<ReplicaFacts> replicas = replicasOfCaughtUpNodes();
+            for (int partition = 0; partition < unwellMillis.length; partition++) {
+                unwellMillis[partition] += isWell(partition, replicas) ? 0 : cluster.nowMillis() - lookedMillis;
+            }
+            if (!leaders().equals(firstLeaders)) {
+                endMillis = Math.min(endMillis, cluster.nowMillis() + 2_500);
+            }
+        }
+        assertThat(leaders()).as("the leaders after a handover").isNotEqualTo(firstLeaders);
+        assertThat(hasLagged).isTrue();
+        assertThat(answers).hasSizeGreaterThan(1_000).allMatch(answer -> answer.startsWith("STORED"));
+        assertThat(LongStream.of(unwellMillis)).allMatch(millis -> millis < 1_000);
+    }
+
+    private List<Integer> leaders() {
+        return IntStream.range(0, cluster.options().partitions)
+                .mapToObj(cluster::leaderOf)
+                .toList();
+    }
+
+    private List<ReplicaFacts> replicasOfCaughtUpNodes() {
+        List<ReplicaFacts> replicas = new ArrayList<>();
+        for (int node : cluster.nodes()) {
+            cluster.get(node, "/caughtupz", 200);
+            NodeFacts facts = cluster.facts(node);
+            assertThat(facts.trouble()).isEmpty();
+            assertThat(facts.replicas()).allMatch(ReplicaFacts::caughtUp);
+            replicas.addAll(facts.replicas());
+        }
+        return replicas;
+    }
+
+    private static boolean isWell(int partition, List<ReplicaFacts> replicas) {
+        return replicas.stream()
+                .filter(replica -> replica.partition() == partition && replica.role() == Role.LEADER)
+                .anyMatch(leader -> leader.followers().stream().allMatch(each -> each.sync() == Sync.REPLICATE));
     }
 
     private boolean isAnyRaftBehind() {

@@ -28,7 +28,7 @@ class ReplicaLagTest {
     private boolean run(int count, LongFunction<Message> message, LongUnaryOperator applied) {
         for (int i = 0; i < count; i++) {
             ticks++;
-            lag.onMessage(message.apply(ticks), ticks * TICK_NANOS);
+            lag.onMessage(message.apply(ticks), applied.applyAsLong(ticks), ticks * TICK_NANOS);
             lag.tick(applied.applyAsLong(ticks), false, ticks * TICK_NANOS);
         }
         return lag.isShort(ticks * TICK_NANOS);
@@ -62,8 +62,35 @@ class ReplicaLagTest {
     @Test
     void aFollowerThatReceivesASnapshotHasALongLag() {
         idleAtIndexFive();
-        run(1, _ -> new Message.InstallSnapshot(1, 2, 1, new SnapshotPoint(90, 1), 0, new byte[1], false), _ -> 5);
-        assertThat(run(25, _ -> heartbeat(1), _ -> 5)).isFalse();
+        Message chunk = new Message.InstallSnapshot(1, 2, 1, new SnapshotPoint(90, 1), 0, new byte[1], false);
+        assertThat(run(1, _ -> chunk, _ -> 5)).isFalse();
+        assertThat(run(5, _ -> heartbeat(1), _ -> 90)).isFalse();
+        assertThat(run(3, _ -> commit(95), _ -> 95)).isTrue();
+    }
+
+    @Test
+    void aFollowerWithAGapInItsLogHasALongLag() {
+        idleAtIndexFive();
+        assertThat(run(1, _ -> new Message.AppendEntries(1, 2, 1, 90, 1, List.of(), 90), _ -> 5))
+                .isFalse();
+        assertThat(run(5, _ -> heartbeat(1), _ -> 5)).isFalse();
+        assertThat(run(2, _ -> heartbeat(1), _ -> 90)).isTrue();
+    }
+
+    @Test
+    void oldEntriesProveNothingAfterAPause() {
+        idleAtIndexFive();
+        ticks += 600;
+        assertThat(run(3, _ -> commit(5), _ -> 5)).isFalse();
+        assertThat(run(25, _ -> commit(5), _ -> 5)).isTrue();
+    }
+
+    @Test
+    void leadingProvesNothingAfterAPause() {
+        for (long tick : List.of(1L, 600L, 601L)) {
+            lag.tick(5, true, tick * TICK_NANOS);
+            assertThat(lag.isShort(tick * TICK_NANOS)).isEqualTo(tick == 1);
+        }
     }
 
     @Test
