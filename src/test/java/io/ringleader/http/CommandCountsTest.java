@@ -30,6 +30,8 @@ class CommandCountsTest {
             PIPELINE,
             List.of("get a b c d e f n"),
             List.of("mg n v", "ms m 1\r\nv"),
+            List.of("mg new N30", "mg new N30"),
+            List.of("begin", TextClient.set("a", 0, "v"), "rollback"),
             List.of("incr n 1", "decr n 1", "touch n 0", "delete m"),
             List.of("gat 0 a b n"),
             List.of(TextClient.transaction("incr n 1\r\ndelete k4")),
@@ -89,6 +91,49 @@ class CommandCountsTest {
         NodeFacts facts = cluster.facts(1);
         assertThat(List.of(facts.reads(), facts.writes()))
                 .allMatch(durations -> durations.total() == 1 && durations.sumSeconds() < 0.1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "16"})
+    void theWritesOfATransactionTakeAsLongAsItsCommit(int partitions) {
+        HttpCluster cluster = cluster(partitions);
+        TextClient client = cluster.client(1);
+        cluster.askAll(client, List.of("begin", TextClient.set("a", 0, "v"), TextClient.set("b", 0, "v")));
+        cluster.runMillis(500);
+        cluster.nodes().forEach(node -> cluster.stallLoop(node, "log", 200));
+        long commitMillis = cluster.millisOf(() -> client.ask("commit"));
+
+        Histogram writes = cluster.facts(1).writes();
+        assertThat(writes.total()).isEqualTo(2);
+        assertThat(writes.sumSeconds() / 2).isBetween(0.15, (commitMillis + 1) / 1e3);
+    }
+
+    @Test
+    void theWritesOfAnAbandonedTransactionAreCounted() {
+        HttpCluster cluster = cluster(1);
+        TextClient client = cluster.client(1);
+        cluster.askAll(client, List.of("begin", TextClient.set("a", 0, "v")));
+        client.close();
+        cluster.runMillis(100);
+        assertThat(cluster.facts(1).writes().total()).isEqualTo(1);
+    }
+
+    @Test
+    void aClientThatReadsSlowlyCausesNoLatency() {
+        HttpCluster cluster = cluster(1);
+        cluster.set(1, "a", "v".repeat(16_000));
+        TextClient client = cluster.client(1);
+        client.ask("version");
+        client.setReading(false);
+        IntStream.range(0, 100).forEach(_ -> client.send("get a", _ -> {}));
+        cluster.runMillis(1_000);
+        assertThat(cluster.facts(1).reads().total()).as("written replies").isLessThan(100);
+        client.setReading(true);
+        cluster.runUntil(() -> client.waiting() == 0, 1_000, "all gets are answered");
+
+        Histogram reads = cluster.facts(1).reads();
+        assertThat(reads.total()).isEqualTo(100);
+        assertThat(reads.sumSeconds()).isLessThan(0.9);
     }
 
     private static String count(String kind, long count) {

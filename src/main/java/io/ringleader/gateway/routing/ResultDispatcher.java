@@ -15,6 +15,7 @@ public final class ResultDispatcher {
     private final ResultReader results = new ResultReader();
     private final OldLockPolicy oldLocks;
     private long answeredReads;
+    private long arrivedNanos = Long.MIN_VALUE;
 
     /**
      * The outcome of the first commands of a batch.
@@ -34,8 +35,14 @@ public final class ResultDispatcher {
         return answeredReads;
     }
 
+    /** Returns when the latest results have arrived. */
+    public long arrivedNanos() {
+        return arrivedNanos;
+    }
+
     /** Gives the result of each command to the handler of the command, and removes these commands from the batch. */
     Dispatched dispatch(Batch batch, BatchResult result, long nowNanos) {
+        arrivedNanos = nowNanos;
         int count = Math.min(result.answered(), batch.commandCount());
         List<BatchSplitter.Command> refused = new ArrayList<>();
         int[] offsets = null; // computed at the first refusal, because most batches have none

@@ -4,7 +4,6 @@ import io.ringleader.gateway.DurationHistogram;
 import io.ringleader.loop.Clock;
 import io.ringleader.memcached.Operation;
 import io.ringleader.memcached.Reply;
-import io.ringleader.memcached.RequestHandler.Kind;
 import io.ringleader.net.LogLimiter;
 import io.ringleader.store.command.Result;
 import java.util.ArrayList;
@@ -96,9 +95,8 @@ public final class ClientStats {
     }
 
     /** Called for each result whose reply is written. */
-    void onReply(Reply reply, byte code, long tookNanos) {
+    void onReply(Reply reply, byte code) {
         results[reply.operation().ordinal()][code]++;
-        (reply.operation().kind() == Kind.READ ? reads : writes).add(tookNanos);
         countIf(reply.isMeta(), Stat.CMD_META);
         refusedWithoutMemory +=
                 code == Result.OUT_OF_MEMORY && !reply.operation().isRetrieval() ? 1 : 0;

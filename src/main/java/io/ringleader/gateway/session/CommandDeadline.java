@@ -76,10 +76,11 @@ final class CommandDeadline {
     }
 
     /** Called before the connection gets replies of this length. */
-    void beforeWrite(long bytes, long nowNanos) {
+    void beforeWrite(long bytes) {
         if (!client.hasCommands()) {
             return;
         }
+        long nowNanos = services.clock().monotonicNanos();
         writtenBytes += bytes;
         if (hasEndedCommand) {
             restart(nowNanos);

@@ -28,6 +28,9 @@ final class OpenTransaction {
     boolean begin() {
         require(open == null, "a connection has at most one open transaction");
         open = InteractiveTransaction.begin(parts);
+        if (open != null) {
+            parts.timer.onTransactionBegun();
+        }
         return open != null;
     }
 

@@ -333,12 +333,11 @@ final class PipelineExecutor implements ResultHandler {
     private void writeReplies() {
         ByteWriter out = services.scratch();
         while (prepareFirstReply() && answers.claimForReplies()) {
-            long nowNanos = services.clock().monotonicNanos();
             out.clear();
             do {
-                writeFirst(out, nowNanos);
+                writeFirst(out);
             } while (out.totalLength() < ReplyMemory.FIRST_BUFFER_BYTES && prepareFirstReply());
-            deadline.beforeWrite(out.totalLength(), nowNanos);
+            deadline.beforeWrite(out.totalLength());
             client.write(out);
             out.clear(); // otherwise the writer would keep the last long value
         }
@@ -367,12 +366,12 @@ final class PipelineExecutor implements ResultHandler {
                 .anyMatch(key -> key.isInFlight && key.isWrite());
     }
 
-    private void writeFirst(ByteWriter out, long nowNanos) {
+    private void writeFirst(ByteWriter out) {
         Command first = queue.first();
         step.includeFirst();
         transaction.forbidCommitIfError(first);
         cancellation.giveUpIfLastReply(first);
         deadline.onReply(first);
-        queue.writeFirstReply(out, nowNanos);
+        queue.writeFirstReply(out);
     }
 }

@@ -17,12 +17,13 @@ import org.junit.jupiter.api.Test;
 class CommandQueueTest {
     private final ClientSide side = new ClientSide();
 
-    private final CommandQueue queue = new CommandQueue(new ResultReader(), side.stats);
+    private final CommandQueue queue =
+            new CommandQueue(new ResultReader(), side.stats, new CommandTimer(side.stats, () -> 0));
 
     private String writeReplies() {
         ByteWriter out = new ByteWriter();
         while (!queue.isEmpty() && queue.get(queue.head()).result != null) {
-            queue.writeFirstReply(out, 0);
+            queue.writeFirstReply(out);
         }
         return new String(out.toByteArray(), StandardCharsets.ISO_8859_1);
     }
