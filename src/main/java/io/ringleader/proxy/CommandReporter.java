@@ -1,6 +1,7 @@
 package io.ringleader.proxy;
 
 import io.ringleader.gateway.DurationHistogram.Histogram;
+import io.ringleader.gateway.link.LinkMessage;
 import io.ringleader.gateway.link.LinkMessage.Answered;
 import io.ringleader.gateway.session.ClientStats;
 import java.util.List;
@@ -8,8 +9,19 @@ import java.util.List;
 /**
  * Reports the commands of this proxy's clients to one node, for the status page. A node cannot count these commands itself,
  * because a pipeline or a transaction reaches it as other requests. A report is lost if its link breaks.
+ *
+ * <p>Nodes of release 1.3.0 count the requests of proxies themselves. While the proxy reaches such a node, it reports nothing, so
+ * that no command counts twice.
  */
 final class CommandReporter {
+    interface Link {
+        boolean isReached();
+
+        int version();
+
+        void send(LinkMessage message);
+    }
+
     private final ClientStats stats;
     private Histogram reads;
     private Histogram writes;
@@ -21,7 +33,7 @@ final class CommandReporter {
     }
 
     /** Drops the report if no link takes it. Otherwise the page would later show many old commands in one second. */
-    void tick(List<DialledLink> links) {
+    void tick(List<? extends Link> links) {
         Histogram allReads = stats.reads.copy();
         Histogram allWrites = stats.writes.copy();
         if (allReads.equals(reads) && allWrites.equals(writes)) {
@@ -30,9 +42,9 @@ final class CommandReporter {
         Answered report = new Answered(allReads.since(reads), allWrites.since(writes));
         reads = allReads;
         writes = allWrites;
-        links.stream()
-                .filter(link -> link.isReached() && link.version() >= Answered.VERSION)
-                .findFirst()
-                .ifPresent(link -> link.send(report));
+        List<? extends Link> reached = links.stream().filter(Link::isReached).toList();
+        if (!reached.isEmpty() && reached.stream().allMatch(link -> link.version() >= Answered.VERSION)) {
+            reached.getFirst().send(report);
+        }
     }
 }
