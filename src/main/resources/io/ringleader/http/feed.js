@@ -6,8 +6,8 @@
 const MUTE_MILLIS = 2000;
 /** A new connection gets more time, because the network may be slow. */
 const CONNECTING_MILLIS = 4000;
-/** The pause after all nodes have failed in turn. */
-const ROUND_PAUSE_MILLIS = 1000;
+/** The page tries each node at most once in this time. It pauses no longer, because a hidden tab may then wait for a minute. */
+const ROUND_MILLIS = 1000;
 
 class Feed {
   /**
@@ -21,6 +21,7 @@ class Feed {
     this.position = 0;
     this.source = null;
     this.dueAt = 0; // when to leave the source; without a source, when to connect
+    this.roundAt = 0; // when the page last connected to the first address
   }
 
   /** Called ten times a second. */
@@ -34,6 +35,9 @@ class Feed {
   }
 
   connect() {
+    if (this.position === 0) {
+      this.roundAt = this.clock();
+    }
     this.dueAt = this.clock() + CONNECTING_MILLIS;
     this.source = this.open(this.addresses[this.position] + '/events/all');
     this.source.onerror = () => {
@@ -50,6 +54,6 @@ class Feed {
     this.source.close();
     this.source = null;
     this.position = (this.position + 1) % this.addresses.length;
-    this.dueAt = this.clock() + (this.position === 0 ? ROUND_PAUSE_MILLIS : 0);
+    this.dueAt = this.position === 0 ? this.roundAt + ROUND_MILLIS : this.clock();
   }
 }
