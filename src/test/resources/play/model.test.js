@@ -1,6 +1,6 @@
 'use strict';
 /* Tests what the page knows, without a browser. After "make play": node src/test/resources/play/model.test.js */
-/* global engine, Session, Levels, readLessons, changesSince, damageOf, followsHints, stepsToBreak, THEN, outcomeOf, choiceOf, damageInWords */
+/* global engine, Session, Shelf, Levels, readLessons, changesSince, damageOf, followsHints, stepsToBreak, THEN, outcomeOf, choiceOf, damageInWords */
 
 const assert = require('node:assert/strict');
 const { readFileSync } = require('node:fs');
@@ -10,7 +10,7 @@ const { runInThisContext } = require('node:vm');
 const page = readFileSync('target/play/index.html', 'utf8');
 const dataOf = (id) => new RegExp('<script type="application/json" id="' + id + '">(.*?)</script>', 's').exec(page)[1];
 runInThisContext(/<script>(.*?)<\/script>/s.exec(page)[1]); // the engine
-for (const name of ['session', 'language', 'messages', 'actions', 'lesson', 'level', 'incident', 'changes']) {
+for (const name of ['session', 'shelf', 'language', 'messages', 'actions', 'lesson', 'level', 'incident', 'changes']) {
   const filename = 'src/lab/resources/io/ringleader/lab/play/' + name + '.js';
   runInThisContext(readFileSync(filename, 'utf8'), { filename });
 }
@@ -29,6 +29,17 @@ function after(lines, variant = '') {
 function afterTheIncident(incident, lines) {
   return after([...incident.begin, ...lines, THEN, ...incident.then], incident.variant);
 }
+
+test('a full shelf evicts only superseded attempts, which keep no session', () => {
+  const shelf = new Shelf(() => null);
+  const own = { kind: 'free', name: '', session: after([]) };
+  const attempts = Array.from({ length: 300 }, () => ({ kind: 'level', name: 'a', session: after([]) }));
+
+  [own, ...attempts].forEach((work) => shelf.put(work));
+
+  assert.deepEqual(shelf.works, [own, ...attempts.slice(-201)]);
+  assert.deepEqual(shelf.works.filter((work) => work.session), [own, attempts.at(-1)]);
+});
 
 test('a step names only its dropped messages as lost', () => {
   const changes = changesSince(after(tie.commands.slice(0, tie.stops[2])), tie.stops[1]);

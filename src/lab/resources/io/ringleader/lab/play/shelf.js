@@ -3,12 +3,12 @@
 /* exported Shelf */
 
 const SHELF = 'ringleader.shelf';
-/** More than the page has lessons, levels and incidents. */
-const WORKS_MAX = 200;
+/** The shelf keeps the last opened work of each place, and so many other works. */
+const SUPERSEDED_MAX = 200;
 
 /**
  * A work is one attempt: { id, kind, name, lines, at }. The lines from "at" on were undone. A work may also have the fields
- * difference and stepsToBeat. Once it was opened, it has a session, which is not stored.
+ * difference and stepsToBeat. The last opened work of a place may have a session, which is not stored.
  */
 class Shelf {
   /** @param storage returns the storage that outlasts a reload. Some browsers throw instead; then only the address outlasts it */
@@ -26,7 +26,11 @@ class Shelf {
   /** Notes that the reader has opened the work. A new work gets its id. */
   put(work) {
     work.id ??= Math.random().toString(36).slice(2);
-    this.works = [...this.works.filter((each) => each !== work), work].slice(-WORKS_MAX);
+    this.works = [...this.works.filter((each) => each !== work), work];
+    const superseded = this.works.filter((each) => each !== this.find(each.kind, each.name));
+    superseded.forEach((each) => delete each.session);
+    const evicted = superseded.slice(0, -SUPERSEDED_MAX);
+    this.works = this.works.filter((each) => !evicted.includes(each));
   }
 
   /** Returns the last opened work of this place; with an id, only the work with that id. */
