@@ -143,7 +143,8 @@ final class Ledger {
                             + " serves partition " + partition + ", but server "
                             + (serves ? earlier.server() : server).id() + " does not.\n  " + ADVICE_ON_STATE,
                     story.last(4, server, earlier.server()),
-                    story.step(server, server + " applies entry " + index + ": " + commands.describe(earlier.command())));
+                    story.step(
+                            server, server + " applies entry " + index + ": " + commands.describe(earlier.command())));
         }
     }
 
