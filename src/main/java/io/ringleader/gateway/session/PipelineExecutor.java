@@ -25,6 +25,7 @@ final class PipelineExecutor implements ResultHandler {
     private final Router router;
     private final ClientConnection client;
     private final CommandQueue queue;
+    private final CommandTimer timer;
     private final CurrentStep step;
     private final Runnable wakeSession;
 
@@ -64,6 +65,7 @@ final class PipelineExecutor implements ResultHandler {
         router = services.router();
         client = parts.client;
         queue = parts.queue;
+        timer = parts.timer;
         step = parts.step;
         wakeSession = parts.wakeSession;
         room = parts.room;
@@ -323,6 +325,9 @@ final class PipelineExecutor implements ResultHandler {
     /** Notes that the router has answered a command. Returns the command, or null if it has left the queue. */
     private Command arrived(long number) {
         Command command = step.onArrived(number);
+        if (command != null && !command.isWrite()) {
+            timer.onResult(command); // even if the result is dropped, and the read is repeated later
+        }
         room.onArrived(command, !step.hasInFlight());
         return command;
     }
