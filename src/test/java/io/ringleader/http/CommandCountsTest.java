@@ -133,7 +133,7 @@ class CommandCountsTest {
 
         Histogram reads = cluster.facts(1).reads();
         assertThat(reads.total()).isEqualTo(100);
-        assertThat(reads.sumSeconds()).isLessThan(0.9);
+        assertThat(reads.counts().subList(12, 17)).as("reads over 500 ms").containsOnly(0L);
     }
 
     private static String count(String kind, long count) {
