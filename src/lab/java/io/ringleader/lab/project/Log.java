@@ -14,7 +14,7 @@ public final class Log {
 
     private Snapshot snapshot;
 
-    /** @param entries from index 1 on, including those that the snapshot hides from the student */
+    /** @param entries all entries from index 1 on. The student sees only the entries after the snapshot */
     Log(List<Entry> entries, Snapshot snapshot) {
         this.entries = entries;
         this.snapshot = snapshot;

@@ -59,7 +59,8 @@ class MoveJudgeTest {
 
     @BeforeAll
     static void compileAllSolutions(@TempDir Path work) throws IOException, ReflectiveOperationException {
-        List<MoveSolution> all = Stream.of(rightSolutions(), wrongAppliers(), wrongShards(), Stream.of(ENDLESS))
+        List<MoveSolution> all = Stream.of(
+                        rightSolutions(), wrongAppliers(), wrongShards(), wrongMachines(), Stream.of(ENDLESS))
                 .flatMap(some -> some)
                 .toList();
         RingletSolution.ours(4).write(work.resolve("src"));
@@ -165,7 +166,11 @@ class MoveJudgeTest {
                         "this.group = group;",
                         "this.group = group; Alarms shared = newAlarms.get();",
                         "new Shard(newAlarms.get())",
-                        "new Shard(shared)"),
+                        "new Shard(shared)"));
+    }
+
+    static Stream<MoveSolution> wrongMachines() {
+        return Stream.of(
                 wrong(
                         MOVES,
                         "a snapshot lacks the phase",
@@ -215,7 +220,7 @@ class MoveJudgeTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource({"wrongAppliers", "wrongShards"})
+    @MethodSource({"wrongAppliers", "wrongShards", "wrongMachines"})
     void aMistakeGetsAShortReportOfItsCauseThatRepeats(MoveSolution solution) throws InterruptedException {
         Runs runs = onStandIn(solution, LIMIT);
 
