@@ -24,6 +24,8 @@ PORT = int(os.environ.get("PORT", "21611"))
 NODES = range(1, 1 + int(os.environ.get("NODES", "3")))
 PROXY = 0
 PATIENCE_SECONDS = 900
+# The nodes share one disk, and each writes a value twice. So 500 values of 10 KB a second already take 30 MB/s.
+STEADY = ("--rate", "500")
 
 
 def ask(node: int, request: str, *ends: bytes) -> str:
@@ -137,7 +139,7 @@ def refill(cluster: Cluster) -> None:
     empty = node % len(NODES) + 1
     cluster.stop(signal.SIGTERM, empty)
     shutil.rmtree(cluster.work / f"n{empty}")
-    with step("refill"), cluster.writing(node, "--rate", "2000"):
+    with step("refill"), cluster.writing(node, *STEADY):
         cluster.start(empty)
         cluster.wait_until(lambda: cluster.has_all(empty))
 
@@ -152,14 +154,14 @@ def measure(cluster: Cluster) -> None:
     if len(NODES) > 1:
         refill(cluster)
     with step("snapshot"), cluster.writing(node):
-        wanted = cluster.snapshots(node) + cluster.partitions + 1  # the first may have begun already
+        wanted = cluster.snapshots(node) + cluster.partitions
         cluster.wait_until(lambda: cluster.snapshots(node) >= wanted)
     cluster.stop(signal.SIGKILL, *NODES)
     with step("restart", is_probed=False):
         cluster.start(*NODES)
         cluster.wait_until(lambda: all(map(cluster.has_all, NODES)) and serves(PROXY))
     node = leader()
-    with step("backup"), cluster.writing(node, "--rate", "2000"):
+    with step("backup"), cluster.writing(node, *STEADY):
         cluster.tool("backup", "--out", "large.backup")
     with step("flush"):
         ask(node, "flush_all", b"\r\n")
