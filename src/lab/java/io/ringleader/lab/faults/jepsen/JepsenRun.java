@@ -34,9 +34,8 @@ final class JepsenRun {
     private static final Duration AFTERWARDS = Duration.ofSeconds(2);
     private static final Duration FINAL_READS = Duration.ofSeconds(30);
 
-    /** Few partitions, so that each has many commands. */
     private static final Map<String, Object> SETTINGS =
-            Map.of("cluster.partitions", 6, "timeouts.command_timeout_millis", 2_000, "limits.memory_bytes", 128 << 20);
+            Map.of("timeouts.command_timeout_millis", 2_000, "limits.memory_bytes", 128 << 20);
 
     /**
      * @param time the duration of the attacks
@@ -139,6 +138,7 @@ final class JepsenRun {
     /** The number of threads is random, because the result must not depend on which loops share a thread. */
     private Map<String, Object> settings() {
         Map<String, Object> settings = new TreeMap<>(SETTINGS);
+        settings.put("cluster.partitions", plan.nemesis().plan().partitions());
         settings.put("cluster.replicas", plan.nemesis().replicas());
         settings.put("cluster.reads", '"' + plan.reads().word() + '"');
         settings.put("cluster.allow_proxies", plan.proxies() > 0);

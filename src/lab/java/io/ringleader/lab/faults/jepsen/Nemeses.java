@@ -49,7 +49,8 @@ final class Nemeses {
                 3,
                 Set.of(Feature.ONE_MACHINE, Feature.OWN_DISKS),
                 (cluster, random) -> new Attack("one-machine", List.of(onOneMachine(cluster, random)), false)));
-        all.add(new Nemesis(Repartitions.NAME, 4, 3, Set.of(), new Repartitions(Nemeses::kill)));
+        all.add(new Nemesis(Repartitions.NAME, 4, 3, Set.of(), new Repartitions(6, Nemeses::kill)));
+        all.add(new Nemesis("one-group", 3, 3, Set.of(), new Repartitions(1, Nemeses::kill)));
         all.add(new Nemesis(
                 Membership.NAME,
                 Membership.NODES,

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Doubles the partitions twice, and kills nodes each time, and sometimes the command. The first kills come before the nodes have
+ * Repartitions twice, and kills nodes each time, and sometimes the command. The first kills come before the nodes have
  * switched. The second kills come while the nodes switch, or while they have only stubs. Later attacks are only kills.
  */
 final class Repartitions implements Nemesis.Plan {
@@ -20,9 +20,16 @@ final class Repartitions implements Nemesis.Plan {
             List.of(List.of("Pausing", "Closing", "Waiting", "Cutting"), List.of("Starting", "Writing", "Writing"));
 
     private final Nemesis.Plan kills;
+    private final int partitions;
 
-    Repartitions(Nemesis.Plan kills) {
+    Repartitions(int partitions, Nemesis.Plan kills) {
+        this.partitions = partitions;
         this.kills = kills;
+    }
+
+    @Override
+    public int partitions() {
+        return partitions;
     }
 
     @Override

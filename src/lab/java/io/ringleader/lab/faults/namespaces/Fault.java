@@ -64,7 +64,7 @@ public sealed interface Fault {
     }
 
     /**
-     * {@code ringleader repartition} begins to double the partitions. The injection returns at a line of the command, so that the next
+     * {@code ringleader repartition} begins to add partitions. The injection returns at a line of the command, so that the next
      * faults hit this step. The repair repeats the command until it succeeds.
      *
      * @param line how that line begins

@@ -132,7 +132,7 @@ final class RingFiles implements AutoCloseable {
         change = null;
     }
 
-    /** Begins to double the partitions, and returns when the command has printed this text. */
+    /** Begins to double the partitions, or to split a single partition into 16, and returns when the command has printed this text. */
     void beginRepartition(String text) {
         Await.until("ringleader repartition prints " + text, MOVED, () -> {
             boolean hasEnded = change == null || !change.isAlive();
@@ -170,7 +170,8 @@ final class RingFiles implements AutoCloseable {
     }
 
     private void startRepartition() throws IOException {
-        start("repartition", "--partitions=" + 2 * ring.partitions(), "--yes", "--config");
+        int partitions = ring.partitions() == 1 ? 16 : 2 * ring.partitions();
+        start("repartition", "--partitions=" + partitions, "--yes", "--config");
     }
 
     /** Starts a command with the newest file as its last argument. */
