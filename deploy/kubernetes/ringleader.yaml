@@ -1,6 +1,6 @@
 # A cluster of three nodes: kubectl apply -f ringleader.yaml
 # Before that: push the image, and put a name and a long random peer_secret into the configuration.
-# Prefer the chart in deploy/helm. docs/kubernetes-reference.md names two faults of this manifest, and has the steps for each change.
+# Prefer the chart in deploy/helm. The README.md beside this file names two faults of this manifest, and has the steps for each change.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -86,7 +86,7 @@ metadata:
   labels: { app: ringleader }
 spec:
   serviceName: ringleader
-  replicas: 3 # as many as there are in the configuration. To change it, see docs/kubernetes-reference.md
+  replicas: 3 # as many as there are in the configuration. To change it, see README.md
   updateStrategy: { type: RollingUpdate } # without this line, Kubernetes adds fields that OnDelete does not allow
   podManagementPolicy: Parallel # a new cluster begins to serve when all nodes are there
   selector:

@@ -52,7 +52,7 @@ node_restarts() { of_pods 'status.containerStatuses[0].restartCount'; }
 other_machine() { machines -l $nodes | grep -v -m 1 "$(machines -n web shop)"; } # no Deployment would replace the application's pod
 printed() { # TEXT [NAMESPACE]: runs the first block of commands in the manual that has this text
     local block
-    block=$(awk -v RS= -v text="$1" '/^    / && index($0, text) { print; exit }' docs/kubernetes{,-reference}.md)
+    block=$(awk -v RS= -v text="$1" '/^    / && index($0, text) { print; exit }' docs/kubernetes{,-reference}.md deploy/kubernetes/README.md)
     [[ -n $block ]] || return
     block=${block//MACHINE/${machine:-}}
     block=${block//CLAIM/${claim:-}}

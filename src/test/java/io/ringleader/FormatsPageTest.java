@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/formats.md lists every code that the sources define. */
+/** Checks that docs/formats.md and the pages beside the codecs list every code that the sources define. */
 class FormatsPageTest {
     private static final Pattern CONSTANT =
             Pattern.compile("(?m)^    (?:public |private )?static final (?:byte|int) ([A-Z_]+) = (\\d+);");
@@ -28,8 +28,8 @@ class FormatsPageTest {
     }
 
     /** The rows of the tables below a heading, up to the next heading. */
-    private static String tables(String heading) throws IOException {
-        String page = Files.readString(Path.of("docs/formats.md"));
+    private static String tables(Path file, String heading) throws IOException {
+        String page = "\n" + Files.readString(file) + "\n#";
         int from = page.indexOf("\n" + heading + "\n");
         assertThat(from).as("the heading " + heading).isNotNegative();
         int to = page.indexOf("\n#", from + heading.length() + 1);
@@ -38,7 +38,7 @@ class FormatsPageTest {
 
     @Test
     void thePageHasEveryOperation() throws IOException {
-        String tables = tables("### Command");
+        String tables = tables(PACKAGES.resolve("store/README.md"), "## Command");
         String operations = tables.substring(tables.indexOf("\n| op | code |"), tables.indexOf("\n| option | bit |"));
         Map<Integer, String> codes = new TreeMap<>();
         Matcher rows = Pattern.compile("(?m)^\\| ([A-Z_, ]+) \\| ([0-9]+(?:, [0-9]+| to [0-9]+)*) \\|")
@@ -54,14 +54,14 @@ class FormatsPageTest {
 
     @Test
     void thePageHasEveryResult() throws IOException {
-        String tables = tables("### Results");
+        String tables = tables(PACKAGES.resolve("store/README.md"), "## Results");
         constants("store/command/Result.java")
                 .forEach((code, name) -> assertThat(tables).contains("| " + name + " | " + code + " |"));
     }
 
     @Test
     void thePageHasEveryRecordOfTheLog() throws IOException {
-        String tables = tables("#### Record: at a multiple of 8, from offset 4096");
+        String tables = tables(Path.of("docs/formats.md"), "#### Record: at a multiple of 8, from offset 4096");
         Matcher types = Pattern.compile("static final byte ([A-Z_]+) = (\\d+);")
                 .matcher(Files.readString(PACKAGES.resolve("storage/wal/RecordFormat.java")));
         while (types.find()) {
@@ -71,7 +71,7 @@ class FormatsPageTest {
 
     @Test
     void thePageHasEveryMessageBetweenNodes() throws IOException {
-        String tables = tables("## Between nodes: messages");
+        String tables = tables(PACKAGES.resolve("node/peer/README.md"), "# Between nodes: messages");
         Map<Integer, String> kinds = constants("node/peer/PeerCodec.java");
         kinds.putAll(constants("gateway/BatchCodec.java"));
         kinds.putAll(constants("raft/MessageCodec.java"));

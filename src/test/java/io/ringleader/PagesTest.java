@@ -47,8 +47,9 @@ class PagesTest {
 
     static List<Path> pages() throws IOException {
         List<Path> pages = new ArrayList<>();
-        for (String directory : List.of("", "docs", "jepsen", "src/lab", "src/main/java/io/ringleader/raft")) {
-            try (Stream<Path> files = Files.list(Path.of(directory))) {
+        for (String directory : List.of("", "docs", "jepsen", "deploy", "src")) {
+            int depth = directory.equals("deploy") || directory.equals("src") ? Integer.MAX_VALUE : 1;
+            try (Stream<Path> files = Files.walk(Path.of(directory), depth)) {
                 files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
             }
         }

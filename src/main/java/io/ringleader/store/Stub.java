@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * The first snapshot of a child. It has no items, but stands for the child's {@link Split.Share} of its final parent. Its sums
- * identify this share, so a child never begins with other items. See "Stub" in docs/formats.md.
+ * identify this share, so a child never begins with other items. See "Stub" in store/README.md.
  *
  * @param ringVersion the version of the ring after the repartition, which names the directory with the parent's files
  * @param lastCas the highest cas id of all parents, so that no child gives a cas id that any item has ever had

@@ -24,7 +24,7 @@ class DocumentedCommandsTest {
 
     @Test
     void everyDocumentedCommandIsUnderstood() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(Path.of("README.md")));
+        List<Path> pages = new ArrayList<>(List.of(Path.of("README.md"), Path.of("deploy/kubernetes/README.md")));
         try (Stream<Path> docs = Files.list(Path.of("docs"))) {
             docs.filter(page -> page.toString().endsWith(".md")).forEach(pages::add);
         }

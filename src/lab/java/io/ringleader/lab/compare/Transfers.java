@@ -51,13 +51,8 @@ final class Transfers {
     private static final List<Traffic> LOADS = List.of(
             new Traffic("0.5 ms links, 1,000 accounts", Zones.LINK_NANOS, MANY, false),
             new Traffic("0.5 ms links, 1,000 accounts, incr", Zones.LINK_NANOS, MANY, true),
-            new Traffic("0.5 ms links, 4 accounts", Zones.LINK_NANOS, FEW, false),
-            new Traffic("0.5 ms links, 4 accounts, incr", Zones.LINK_NANOS, FEW, true),
-            new Traffic("10 ms links, 1,000 accounts", FAR_LINK_NANOS, MANY, false),
-            new Traffic("10 ms links, 1,000 accounts, incr", FAR_LINK_NANOS, MANY, true),
             new Traffic("10 ms links, 4 accounts", FAR_LINK_NANOS, FEW, false),
             new Traffic("10 ms links, 4 accounts, incr", FAR_LINK_NANOS, FEW, true),
-            new Traffic("10 ms links, 4 accounts, one partition key", FAR_LINK_NANOS, FEW, false, TOGETHER),
             new Traffic("10 ms links, 4 accounts, one partition key, incr", FAR_LINK_NANOS, FEW, true, TOGETHER));
 
     /**
@@ -67,7 +62,6 @@ final class Transfers {
     private static final List<Traffic> HEAVY_LOADS = List.of(
             new Traffic("heavy", Zones.LINK_NANOS, MANY, false, "account", HEAVY_CLIENTS),
             new Traffic("heavy, incr", Zones.LINK_NANOS, MANY, true, "account", HEAVY_CLIENTS),
-            new Traffic("heavy, one partition key", Zones.LINK_NANOS, MANY, false, TOGETHER, HEAVY_CLIENTS),
             new Traffic("heavy, one partition key, incr", Zones.LINK_NANOS, MANY, true, TOGETHER, HEAVY_CLIENTS));
 
     static final List<Row> ROWS =

@@ -28,8 +28,8 @@ final class MakeMove {
         for (String part : List.of("src", "given")) {
             MakeRinglet.writeAll(MakeRinglet.read(COURSE.resolve(part)), directory.resolve(part));
         }
-        Files.copy(Path.of("docs/move-the-keys.md"), directory.resolve("README.md"));
+        Files.copy(COURSE.resolve("README.md"), directory.resolve("README.md"));
         Files.createDirectories(directory.resolve(PICTURE).getParent());
-        Files.copy(Path.of("docs").resolve(PICTURE), directory.resolve(PICTURE));
+        Files.copy(COURSE.resolve(PICTURE), directory.resolve(PICTURE));
     }
 }

@@ -50,7 +50,7 @@ final class MakeProject {
         for (String name : List.of("Node.java", "Election.java", "Replication.java", "Snapshots.java")) {
             Files.copy(Path.of("src/lab/course/project", name), sources.resolve(name));
         }
-        Files.copy(Path.of("docs/project.md"), directory.resolve("README.md"));
+        Files.copy(Path.of("src/lab/course/project/README.md"), directory.resolve("README.md"));
     }
 
     /**

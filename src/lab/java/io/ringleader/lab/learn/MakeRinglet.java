@@ -35,7 +35,7 @@ final class MakeRinglet {
         MakeProject.writeJudge("io.ringleader.lab.ringletjudge.RingletJudge", library, List.of(), directory, classes);
         writeAll(given, directory.resolve("given"));
         writeAll(read(COURSE.resolve("src")), directory.resolve("src"));
-        Files.copy(Path.of("docs/build-ringlet.md"), directory.resolve("README.md"));
+        Files.copy(COURSE.resolve("README.md"), directory.resolve("README.md"));
     }
 
     static void writeGiven(Path directory) throws IOException {

@@ -62,7 +62,7 @@ public final class SimulateCommand extends Subcommand {
     @Option(
             names = "--trace",
             paramLabel = "FILE",
-            description = "Write all events to this file, one per line (docs/formats.md).")
+            description = "Write all events to this file, one per line (src/lab/checks.md).")
     private Path traceFile;
 
     @Option(

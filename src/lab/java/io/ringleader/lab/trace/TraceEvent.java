@@ -5,7 +5,7 @@ import io.ringleader.raft.Role;
 /**
  * One event of a simulated run. Immutable; texts are never null. {@link TraceWriter} writes the components of the
  * record as the fields of a line, by name and in order. So the names and the order of the components are a file format
- * (docs/formats.md).
+ * (src/lab/checks.md).
  *
  * <p>Times are simulated nanoseconds since the beginning of the run. Nodes and clients are numbered from 1, and 0
  * stands for none. Partitions are numbered from 0, and {@link #NO_PARTITION} stands for none or all. Terms and indexes

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Writes a trace: a line that names the format, and a line for each event. All text is printable ASCII. Other
- * characters, for example in the keys of clients, are escaped; see docs/formats.md. Stateless; any thread.
+ * characters, for example in the keys of clients, are escaped; see src/lab/checks.md. Stateless; any thread.
  */
 public final class TraceWriter {
     static final String FIRST_LINE = "ringleader-trace 1";

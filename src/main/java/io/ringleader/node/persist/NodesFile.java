@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * The content of the file {@code nodes}: what a node remembers about itself and the other nodes. Only this class knows
- * the text of the file, see docs/formats.md. Unknown lines are ignored. Any thread may use this class.
+ * the text of the file, see storage/README.md. Unknown lines are ignored. Any thread may use this class.
  *
  * @param memory by node: how many bytes it has for items
  * @param log the id of the log that this node's incarnation writes; empty before the node belongs to a cluster

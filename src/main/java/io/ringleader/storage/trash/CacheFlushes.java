@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /**
  * A file in the {@link Trash} that lists the last flushes of a partition that removed only evictable items. The trash soon
  * deletes their states, but {@code backup --before-flush=N} must still count these flushes. Otherwise it would take the
- * partitions from different flushes. docs/formats.md describes the file.
+ * partitions from different flushes. storage/README.md describes the file.
  *
  * @param prefix the path of the trash, with a slash at its end; empty for the top of the disk
  */

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 
 /**
  * One replica in the {@link Trash}. The file {@code <name>.log} has its entries, and {@code <name>.snap} the snapshot
- * before these entries, if the replica had one. docs/formats.md describes the bytes.
+ * before these entries, if the replica had one. storage/README.md describes the bytes.
  *
  * @param millis the Unix time at which the replica was put into the trash
  * @param last the last entry in the file

@@ -1,7 +1,7 @@
 package io.ringleader.store.command;
 
 /**
- * Appends commands to a batch. "Command" in docs/formats.md has their layout. {@link ItemCommand} writes the general
+ * Appends commands to a batch. "Command" in store/README.md has their layout. {@link ItemCommand} writes the general
  * operations, and {@link TransactionCommands} the entries of transactions.
  *
  * <p>{@code exptime} says when an item expires, as in the memcached protocol. 0 means never. A number from 1 to 2592000

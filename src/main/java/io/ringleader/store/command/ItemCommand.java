@@ -2,7 +2,7 @@ package io.ringleader.store.command;
 
 /**
  * Builds a fetch, store, remove or arithmetic command, option by option, and appends it to a batch. "Command" in
- * docs/formats.md has the layout.
+ * store/README.md has the layout.
  *
  * <p>The same command can be written more than once. The methods that begin a command reset the options. This class is
  * not thread-safe.

@@ -8,7 +8,7 @@ import io.ringleader.store.command.ResultReader;
 import io.ringleader.store.item.Item;
 import io.ringleader.store.item.ItemDraft;
 
-/** Appends results, in the order of their commands. "Results" in docs/formats.md has their layout. */
+/** Appends results, in the order of their commands. "Results" in store/README.md has their layout. */
 public final class ResultWriter {
     private static final int VALUE_FIXED_BYTES = 1 + 1 + Integer.BYTES + Long.BYTES + Integer.BYTES;
 

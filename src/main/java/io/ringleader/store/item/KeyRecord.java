@@ -5,7 +5,7 @@ import io.ringleader.store.command.MalformedBytesException;
 import java.nio.ByteBuffer;
 
 /**
- * An item without its value, in a list of keys. {@code docs/formats.md} describes the bytes.
+ * An item without its value, in a list of keys. {@code backup/README.md} describes the bytes.
  *
  * @param sizeBytes how much the item counts against the memory limit
  * @param expiresAtMillis Unix time, or {@link Item#NEVER}

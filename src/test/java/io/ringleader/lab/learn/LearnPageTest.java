@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the course in docs/learn.md lists the exercises as they are. */
+/** Checks that the page for teachers lists the exercises as they are. */
 class LearnPageTest {
-    private static final Path PAGE = Path.of("docs/learn.md");
+    private static final Path PAGE = Path.of("src/lab/course/README.md");
 
     @Tag("check")
     @Test
@@ -31,7 +31,7 @@ class LearnPageTest {
         return "| "
                 + String.join(
                         " | ",
-                        "[" + exercise.name() + "](../" + exercise.file() + ")",
+                        "[" + exercise.name() + "](exercises/" + exercise.file().getFileName() + ")",
                         exercise.section(),
                         exercise.teaches(),
                         titles)

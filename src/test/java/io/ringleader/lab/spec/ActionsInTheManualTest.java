@@ -21,8 +21,8 @@ class ActionsInTheManualTest {
             }
         }
         actions.remove("Answer"); // never enabled: it only words an error
-        String page = Files.readString(Path.of("docs/verification.md"));
-        String section = found("(?s)### Beside raft.tla\n(.*?)\n#", page).get(0);
+        String page = Files.readString(Path.of("src/lab/checks.md"));
+        String section = found("(?s)## Beside raft.tla\n(.*?)\n#", page).get(0);
         String firstColumn = String.join("", found("(?m)^\\|(.*?)\\|", section));
 
         assertThat(found("`(.+?)`", firstColumn)).isNotEmpty().hasSameElementsAs(actions);

@@ -20,7 +20,7 @@ class TraceFormatTest {
     }
 
     /**
-     * If this test fails, the format has changed. Then change docs/formats.md and the number in the first line, too.
+     * If this test fails, the format has changed. Then change src/lab/checks.md and the number in the first line, too.
      */
     @Test
     void theLinesStayAsTheyAre() throws IOException {
