@@ -21,6 +21,9 @@ sample='\.\./(src/lab/clients/failover|deploy)/([[:alnum:]_]+\.[a-z]+)'
 mkdir "$root/docs/samples"
 grep -oE "$sample" docs/libraries.md | while read -r file; do cp "docs/$file" "$root/docs/samples/"; done
 sed -i -E "s#$sample#samples/\\2#g" "$root/docs/libraries.md"
+# One of these files is a page, which links the programs beside it.
+grep -oP '\]\(\K\w+\.\w+' "$root/docs/samples/README.md" | while read -r file; do cp "src/lab/clients/failover/$file" "$root/docs/samples/"; done
+sed -i 's#\.\./\.\./\.\./\.\./docs/#../#g' "$root/docs/samples/README.md"
 # Other links to the sources become plain text, because the packages lack most of these files.
 sed -i -z -E 's#\[([^][]*)\]\((\.\./)?(src/|jepsen/|deploy/|CONTRIBUTING)[^)]*\)#\1#g' "$root"/*.md "$root"/docs/*.md
 cp src/main/resources/META-INF/licenses/libraries.txt "$root/LICENSE-libraries"

@@ -22,7 +22,7 @@ def recipes() -> dict[str, str]:
 def write_settings() -> None:
     """Behind a comment that names a script stands a block of code: it becomes what the script has."""
     block = re.compile(r"(<!-- settings: (\S+) -->\n```\w*\n).*?^```$", re.DOTALL | re.MULTILINE)
-    for page in (PAGE, PAGE.with_name("locks.md")):
+    for page in (PAGE, PAGE.with_name("locks.md"), HERE / "README.md"):
         page.write_text(block.sub(lambda found: f"{found[1]}{settings(found[2])}\n```", page.read_text()))
 
 

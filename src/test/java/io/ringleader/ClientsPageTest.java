@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that docs/libraries.md and docs/locks.md recommend the settings that {@code make test-clients} tests. */
+/** Checks that the manual and the page beside the programs recommend the settings that {@code make test-clients} tests. */
 class ClientsPageTest {
     private static final Path SCRIPTS = Path.of("src/lab/clients/failover");
     private static final Pattern BLOCK =
@@ -25,13 +25,13 @@ class ClientsPageTest {
 
     /** A row in the table of applications: a link to the program, and the settings. */
     private static final Pattern APPLICATION =
-            Pattern.compile("(?m)^\\| \\[[^]]+]\\((\\.\\./src/\\S+)\\)[^|]*\\|([^|]+)\\|");
+            Pattern.compile("(?m)^\\| \\[[^]]+]\\((\\w+\\.\\w+)\\)[^|]*\\|([^|]+)\\|");
 
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
     static Stream<Arguments> applications() throws IOException {
         return APPLICATION
-                .matcher(Files.readString(Path.of("docs/libraries.md")))
+                .matcher(Files.readString(SCRIPTS.resolve("README.md")))
                 .results()
                 .map(row -> Arguments.of(row.group(1), row.group(2)));
     }
@@ -39,7 +39,7 @@ class ClientsPageTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("applications")
     void settingsOfAnApplicationAreInItsProgram(String program, String settings) throws IOException {
-        assertThat(Files.readString(Path.of("docs").resolve(program)))
+        assertThat(Files.readString(SCRIPTS.resolve(program)))
                 .contains(CODE.matcher(settings)
                         .results()
                         .map(code -> code.group(1))
@@ -122,7 +122,7 @@ class ClientsPageTest {
 
     static Stream<Arguments> blocks() throws IOException {
         return BLOCK.matcher(
-                        Files.readString(Path.of("docs/libraries.md")) + Files.readString(Path.of("docs/locks.md")))
+                        Files.readString(Path.of("docs/libraries.md")) + Files.readString(Path.of("docs/locks.md")) + Files.readString(SCRIPTS.resolve("README.md")))
                 .results()
                 .map(block -> Arguments.of(block.group(1), block.group(2)));
     }

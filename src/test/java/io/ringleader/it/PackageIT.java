@@ -124,7 +124,8 @@ class PackageIT {
         assertThat(root.resolve("docs/operations.md")).exists();
         assertThat(root.resolve("docs/libraries.md"))
                 .content()
-                .contains("(samples/pymemcache_client.py)", "(samples/haproxy.cfg)");
+                .contains("(samples/README.md)", "(samples/haproxy.cfg)");
+        assertThat(root.resolve("docs/samples/README.md")).content().contains("(pymemcache_client.py)");
         try (Stream<Path> files = Files.walk(root)) {
             for (Path page :
                     files.filter(file -> file.toString().endsWith(".md")).toList()) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The example programs in docs/transactions.md, docs/libraries.md and docs/locks.md work with their libraries. */
+/** The example programs of the pages on transactions, libraries, locks and recipes work with their libraries. */
 @Timeout(60)
 class TransactionExamplesIT {
     @RegisterExtension
@@ -38,6 +38,17 @@ class TransactionExamplesIT {
                         pass
                     action()
                 threading.Thread(target=run, daemon=True).start()
+            """;
+
+    /** A Python function that calls an action in several threads at once, and returns the results. */
+    private static final String AT_ONCE = """
+            import concurrent.futures, threading
+            from pymemcache.client.base import PooledClient
+            client = PooledClient(SERVER, timeout=30, default_noreply=False)
+            def at_once(threads, action):
+                start = threading.Barrier(threads)
+                with concurrent.futures.ThreadPoolExecutor(threads) as pool:
+                    return list(pool.map(lambda _: action(start.wait()), range(threads)))
             """;
 
     private static ProcessCluster cluster;
@@ -275,6 +286,98 @@ class TransactionExamplesIT {
         String sample = example("locks.md", PYTHON, word);
         return run(PYTHON, functions("locks.md") + WITH_A_WAITER + sample + calls)
                 .with(0);
+    }
+
+    /** Runs the example of recipes.md that has this word, and then the calls. Returns the output. */
+    private static String runRecipe(String word, String calls) throws IOException {
+        return run(PYTHON, functions("locks.md") + example("recipes.md", PYTHON, word) + calls)
+                .with(0);
+    }
+
+    @Test
+    void theRateLimitAdmitsOnlyItsLimitOfConcurrentClients() throws IOException {
+        String calls = AT_ONCE + "print(sum(at_once(12, lambda n: admit('mail', 3, 1000, wait_seconds=0))))";
+
+        assertThat(runRecipe("def admit", calls)).isEqualTo("3\n");
+        assertThat(plain.command("mg slot:mail:0 t")).matches("HD t(9..|100.)");
+    }
+
+    @Test
+    void aClientBeyondTheRateLimitIsAdmittedWhenItsSlotExpires() throws IOException {
+        String calls = """
+                print(admit("sms", 2, 1000), admit("sms", 2, 1000))
+                with_a_waiter(lambda: Client(SERVER).touch("slot:sms:1", 1, noreply=False))
+                print(admit("sms", 2, 1000), admit("sms", 2, 1000, wait_seconds=0))
+                """;
+
+        assertThat(runRecipe("def admit", WITH_A_WAITER + calls)).isEqualTo("True True\nTrue False\n");
+    }
+
+    @Test
+    void concurrentCopiesOfAPaymentAllSucceedAndPayOnce() throws IOException {
+        plain.set("buyer:1", "90");
+        plain.set("seller:1", "0");
+        String calls = AT_ONCE + "print(sum(at_once(8, lambda n: pay('1', 'buyer:1', 'seller:1', 10))))";
+
+        assertThat(runRecipe("def pay", calls)).isEqualTo("8\n");
+        assertThat(plain.get("buyer:1")).contains("80");
+        assertThat(plain.get("seller:1")).contains("10");
+    }
+
+    @Test
+    void theKeyOfAPaymentIsRefusedWithAnotherAmount() throws IOException {
+        plain.set("buyer:2", "90");
+        plain.set("seller:2", "0");
+        String calls = """
+                print(pay("2", "buyer:2", "seller:2", 10))
+                try:
+                    pay("2", "buyer:2", "seller:2", 20)
+                except ValueError as refusal:
+                    print(refusal)
+                """;
+
+        assertThat(runRecipe("def pay", calls)).isEqualTo("True\nThe key 2 belongs to another payment.\n");
+        assertThat(plain.get("seller:2")).contains("10");
+    }
+
+    @Test
+    void aPaymentBeyondTheBalanceLeavesItsKeyUnused() throws IOException {
+        plain.set("buyer:3", "90");
+        plain.set("seller:3", "0");
+        String calls = "print(pay('3', 'buyer:3', 'seller:3', 91), pay('3', 'buyer:3', 'seller:3', 90))";
+
+        assertThat(runRecipe("def pay", calls)).isEqualTo("False True\n");
+        assertThat(plain.get("seller:3")).contains("90");
+    }
+
+    @Test
+    void endingAGroupHidesOnlyItsOwnItems() throws IOException {
+        String calls = """
+                client.set_many({key_in("ann", "page"): "old", key_in("bob", "page"): "kept"})
+                end_group("ann")
+                print(client.get(key_in("ann", "page")), client.get(key_in("bob", "page")))
+                """;
+
+        assertThat(runRecipe("def key_in", calls)).isEqualTo("None b'kept'\n");
+    }
+
+    @Test
+    void aLostCounterBringsNoOldGenerationBack() throws IOException {
+        String calls = """
+                client.set(key_in("cat", "page"), "old")
+                client.delete("generation:cat")
+                end_group("cat")
+                print(client.get(key_in("cat", "page")))
+                """;
+
+        assertThat(runRecipe("def key_in", calls)).isEqualTo("None\n");
+    }
+
+    @Test
+    void concurrentClientsOfANewGroupAgreeOnItsGeneration() throws IOException {
+        String calls = AT_ONCE + "print(len(set(at_once(8, lambda n: key_in('dan', 'page')))))";
+
+        assertThat(runRecipe("def key_in", calls)).isEqualTo("1\n");
     }
 
     @Test
