@@ -121,8 +121,9 @@ class ClientsPageTest {
     }
 
     static Stream<Arguments> blocks() throws IOException {
-        return BLOCK.matcher(
-                        Files.readString(Path.of("docs/libraries.md")) + Files.readString(Path.of("docs/locks.md")) + Files.readString(SCRIPTS.resolve("README.md")))
+        return BLOCK.matcher(Files.readString(Path.of("docs/libraries.md"))
+                        + Files.readString(Path.of("docs/locks.md"))
+                        + Files.readString(SCRIPTS.resolve("README.md")))
                 .results()
                 .map(block -> Arguments.of(block.group(1), block.group(2)));
     }
