@@ -62,8 +62,8 @@ class ModelCheckerTest {
     void theManualListsEachWorldWithItsBoundsAndStates() throws IOException {
         String rows = Stream.of(World.values()).map(World::row).collect(Collectors.joining());
 
-        assertThat(Files.readString(Path.of("src/lab/checks.md")))
-                .withFailMessage("The table of worlds in src/lab/checks.md must have these rows:%n%s", rows)
+        assertThat(Files.readString(Path.of("docs/verification.md")))
+                .withFailMessage("The table of worlds in docs/verification.md must have these rows:%n%s", rows)
                 .contains("---: |\n" + rows + "\n");
     }
 

@@ -130,7 +130,7 @@ enum World {
         this.mustBeReached = mustBeReached;
     }
 
-    /** The row of this world in src/lab/checks.md. */
+    /** The row of this world in docs/verification.md. */
     String row() {
         StringJoiner events = new StringJoiner(", ");
         bounds.budgets()
