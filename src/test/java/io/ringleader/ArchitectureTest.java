@@ -34,6 +34,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,6 +55,8 @@ class ArchitectureTest {
     private static final String ROOT = "io.ringleader.";
     private static final int METHOD_MAX_LINES = 70;
     private static final Pattern ASSERT_KEYWORD = Pattern.compile("^\\s*assert\\s.*");
+    private static final Pattern IMPORT =
+            Pattern.compile("import (?:static )?io\\.ringleader\\.([a-z.]+)\\.([A-Z]\\w*).*");
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/test-classes/"))
@@ -283,6 +287,35 @@ class ArchitectureTest {
                 })
                 .should()
                 .beFreeOfCycles());
+    }
+
+    /** Reads the sources, because the compiler copies a constant, so a class file does not show where the constant is from. */
+    @Test
+    void theImportsOfTheProductFormNoCycleOfPackages() {
+        Map<String, Set<String>> imports = new TreeMap<>();
+        for (Path file : sources("main")) {
+            String name = file.getParent().toString().replace('/', '.').replaceFirst(".*java\\." + ROOT, "");
+            read(file).stream()
+                    .map(IMPORT::matcher)
+                    .filter(line -> line.matches() && !line.group(1).equals(name))
+                    .filter(line -> !SHARED.contains(line.group(1) + "." + line.group(2)))
+                    .forEach(line ->
+                            imports.computeIfAbsent(name, _ -> new TreeSet<>()).add(line.group(1)));
+        }
+        assertThat(imports.get("storage.trash")).contains("storage");
+        assertThat(imports.keySet())
+                .filteredOn(name -> reachable(name, imports, new TreeSet<>()).contains(name))
+                .as("the packages in a cycle")
+                .isEmpty();
+    }
+
+    private static Set<String> reachable(String from, Map<String, Set<String>> imports, Set<String> found) {
+        for (String next : imports.getOrDefault(from, Set.of())) {
+            if (found.add(next)) {
+                reachable(next, imports, found);
+            }
+        }
+        return found;
     }
 
     @Test

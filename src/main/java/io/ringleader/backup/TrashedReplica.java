@@ -2,11 +2,11 @@ package io.ringleader.backup;
 
 import io.ringleader.node.persist.Parents;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.DataDirectory;
 import io.ringleader.storage.NextFiles;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.FileDisk;
 import io.ringleader.storage.snapshot.SnapshotReader;
-import io.ringleader.storage.trash.Trash;
 import io.ringleader.storage.trash.TrashFile;
 import io.ringleader.store.PartitionStore;
 import io.ringleader.store.StoreSnapshot;
@@ -28,7 +28,7 @@ import java.util.Optional;
 public record TrashedReplica(Disk disk, String prefix, TrashFile file, Disk data) {
     /** Returns the replicas in the trash of the data directory at this path, the newest first. */
     static List<TrashedReplica> ofNode(Path path, Disk disk) throws IOException {
-        return allIn(disk, Trash.DIRECTORY, withParents(path, disk));
+        return allIn(disk, DataDirectory.TRASH, withParents(path, disk));
     }
 
     /** Like {@link #ofNode}, for a trash that an operator has named. */

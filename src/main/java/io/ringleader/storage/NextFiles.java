@@ -11,7 +11,6 @@ import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.snapshot.SnapshotFiles;
 import io.ringleader.storage.snapshot.SnapshotReader;
 import io.ringleader.storage.snapshot.SnapshotWriter;
-import io.ringleader.storage.trash.Trash;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
@@ -249,9 +248,9 @@ public final class NextFiles {
             }
         }
         List<String> paths = moves.logAndSnapshots();
-        paths.addAll(moves.filesIn(Trash.DIRECTORY));
+        paths.addAll(moves.filesIn(DataDirectory.TRASH));
         moves.moveAside(paths, old);
-        moves.syncBothEnds(Trash.DIRECTORY, old);
+        moves.syncBothEnds(DataDirectory.TRASH, old);
     }
 
     private void moveSnapshots(Set<Integer> partitions) throws IOException {

@@ -7,7 +7,6 @@ import io.ringleader.storage.disk.DiskFile;
 import io.ringleader.storage.disk.FileGoneException;
 import io.ringleader.storage.disk.ReadOnlyDisk;
 import io.ringleader.storage.snapshot.SnapshotFiles.SnapshotId;
-import io.ringleader.storage.trash.Trash;
 import io.ringleader.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -160,7 +159,7 @@ public final class WatchedDisk implements Disk {
             if (isWatching) {
                 check();
                 requireNotLost();
-                if (used != null && !used.startsWith(Trash.DIRECTORY) && isAbsent(used)) {
+                if (used != null && !used.startsWith(DataDirectory.TRASH) && isAbsent(used)) {
                     throw new FileGoneException(absence(used));
                 }
             }

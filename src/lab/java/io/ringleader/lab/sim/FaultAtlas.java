@@ -6,10 +6,10 @@ import io.ringleader.raft.Configuration;
 import io.ringleader.raft.Raft;
 import io.ringleader.ring.Ring;
 import io.ringleader.storage.DamagedFiles;
+import io.ringleader.storage.DataDirectory;
 import io.ringleader.storage.NextFiles;
 import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.snapshot.SnapshotFiles;
-import io.ringleader.storage.trash.Trash;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -152,7 +152,7 @@ public final class FaultAtlas {
                 && disk.damages().stream()
                         .allMatch(damage -> DamagedFiles.isSetAside(damage.path())
                                 || (damage.path().startsWith("before-ring-") && !mayHaveStub(disk))
-                                || damage.path().startsWith(Trash.DIRECTORY + "/"));
+                                || damage.path().startsWith(DataDirectory.TRASH + "/"));
     }
 
     private static boolean mayHaveStub(MemoryDisk disk) {

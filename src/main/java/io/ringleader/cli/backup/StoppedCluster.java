@@ -8,7 +8,6 @@ import io.ringleader.backup.old.FirstFormatsNode;
 import io.ringleader.cli.common.ProgressBar;
 import io.ringleader.loop.Reason;
 import io.ringleader.storage.DataDirectory;
-import io.ringleader.storage.trash.Trash;
 import io.ringleader.storage.trash.TrashFile;
 import io.ringleader.store.LastVotes;
 import io.ringleader.store.PartitionStore;
@@ -209,7 +208,7 @@ public final class StoppedCluster {
             List<TrashedReplica> replicas = TrashedReplica.allIn(directory);
             if (!replicas.isEmpty()) {
                 trashes.add(replicas);
-            } else if (directory.endsWith(Trash.DIRECTORY)) {
+            } else if (directory.endsWith(DataDirectory.TRASH)) {
                 terminal.println("WARNING: " + directory + " is empty or does not exist.");
                 trashes.add(replicas);
             }

@@ -9,6 +9,7 @@ import io.ringleader.loop.Reason;
 import io.ringleader.loop.Ticker;
 import io.ringleader.mark.Marks;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.DataDirectory;
 import io.ringleader.storage.NextFiles;
 import io.ringleader.storage.NodeLoader;
 import io.ringleader.storage.disk.Directories;
@@ -44,12 +45,10 @@ import org.slf4j.LoggerFactory;
  * <p>Only the snapshot loop uses this class, except where a method says otherwise.
  */
 public final class Trash {
-    public static final String DIRECTORY = "trash";
-
     private static final Logger log = LoggerFactory.getLogger(Trash.class);
 
     private static final int ATTEMPTS = 4;
-    private static final String PREFIX = DIRECTORY + "/";
+    private static final String PREFIX = DataDirectory.TRASH + "/";
     private static final long TIDY_MILLIS = 1_000;
     /** After a start, a replica stays at least this long if the trash is on, because the wall clock may be wrong. */
     private static final long AFTER_START_MILLIS = 3_600_000;
@@ -148,7 +147,8 @@ public final class Trash {
 
     private void open() throws IOException {
         Set<String> complete = new HashSet<>();
-        for (String name : disk.list(DIRECTORY)) { // the names are sorted by time, and ".log" comes before ".snap"
+        for (String name :
+                disk.list(DataDirectory.TRASH)) { // the names are sorted by time, and ".log" comes before ".snap"
             Optional<TrashFile> file = TrashFile.named(name);
             if (file.isPresent()) {
                 newestMillis = file.get().millis();
@@ -276,7 +276,7 @@ public final class Trash {
         }
         if (!flushes.isEmpty()) {
             tidying.start();
-            Directories.createDurably(disk, DIRECTORY);
+            Directories.createDurably(disk, DataDirectory.TRASH);
             new CacheFlushes(disk, PREFIX, next.partition())
                     .add(next.millis(), next.last().term(), flushes);
         }
@@ -350,7 +350,7 @@ public final class Trash {
 
     private void deleteCacheFlushes() {
         try {
-            for (String name : disk.list(DIRECTORY)) {
+            for (String name : disk.list(DataDirectory.TRASH)) {
                 if (name.endsWith(CacheFlushes.SUFFIX)) {
                     disk.delete(PREFIX + name);
                 }
@@ -363,7 +363,7 @@ public final class Trash {
     /** Forgets the replicas whose files an operator has deleted. */
     private void forgetDeleted() {
         try {
-            Set<String> names = new HashSet<>(disk.list(DIRECTORY));
+            Set<String> names = new HashSet<>(disk.list(DataDirectory.TRASH));
             for (Kept kept : new ArrayDeque<>(replicas)) {
                 if (!names.contains(kept.file().logName())) {
                     replicas.remove(kept);

@@ -6,6 +6,7 @@ import io.ringleader.it.KeptBytes;
 import io.ringleader.lab.sim.MemoryDisk;
 import io.ringleader.lab.sim.VirtualWorld;
 import io.ringleader.raft.SnapshotPoint;
+import io.ringleader.storage.DataDirectory;
 import io.ringleader.storage.disk.Disk;
 import io.ringleader.storage.disk.DiskFile;
 import java.io.IOException;
@@ -36,7 +37,7 @@ class TrashFilesTest {
 
     @Test
     void theTrashDeletesOnlyWhatIsNeededEvenIfTheRoomAppearsLate() throws IOException {
-        disk.createDirectories(Trash.DIRECTORY);
+        disk.createDirectories(DataDirectory.TRASH);
         for (int i = 0; i < 20; i++) {
             TrashFile state =
                     new TrashFile(world.wallMillis() + i, i, TrashFile.Cause.FLUSHED, new SnapshotPoint(1, 1));
