@@ -4,7 +4,7 @@ import static io.ringleader.invariant.Invariant.expect;
 
 import io.ringleader.mark.Marks;
 import io.ringleader.node.Environment;
-import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.cluster.OwnCluster;
 import io.ringleader.node.persist.NodesFile;
 import io.ringleader.storage.disk.DiskWork;
 import java.util.Map;
@@ -20,7 +20,7 @@ final class NodesKeeper {
     private final int ticksPerSave = Marks.size("seconds between files with marks", 1, 10);
 
     private final Environment env;
-    private final ClusterEntry entry;
+    private final OwnCluster ownCluster;
     private final PeerDirectory directory;
     private final SettingsAgreement settings;
     /** By node: how much memory it has for items, according to the file. */
@@ -35,9 +35,13 @@ final class NodesKeeper {
     private long ticks;
 
     NodesKeeper(
-            Environment env, ClusterEntry entry, PeerDirectory directory, SettingsAgreement settings, NodesFile kept) {
+            Environment env,
+            OwnCluster ownCluster,
+            PeerDirectory directory,
+            SettingsAgreement settings,
+            NodesFile kept) {
         this.env = env;
-        this.entry = entry;
+        this.ownCluster = ownCluster;
         this.directory = directory;
         this.settings = settings;
         memory = new TreeMap<>(kept.memory());
@@ -78,7 +82,7 @@ final class NodesKeeper {
                 directory.addressesToKeep(),
                 new TreeMap<>(memory),
                 directory.book.logEnds(),
-                entry.isEntered() ? Optional.of(entry.logId()) : Optional.empty(),
+                ownCluster.stored.isEntered() ? Optional.of(ownCluster.recoveries.logId()) : Optional.empty(),
                 settings.cachesToKeep(),
                 directory.identity.isConfirmed(),
                 directory.identity.actsAsCopy(),

@@ -7,7 +7,7 @@ import io.ringleader.net.peer.AddressBook;
 import io.ringleader.net.peer.Peers;
 import io.ringleader.net.peer.ProcessIds;
 import io.ringleader.node.Environment;
-import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.cluster.OwnCluster;
 import io.ringleader.node.persist.NodesFile;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -21,24 +21,24 @@ public final class OwnIdentity {
     private final ClusterConfig config;
     private final int self;
     private final Environment env;
-    private final ClusterEntry entry;
+    private final OwnCluster ownCluster;
     /** Whether the file and the data directory agree on the addresses of this node and of another node, if the file has one. */
     private final boolean isAmongSamePeers;
     /** Whether the configuration file has once matched the ring in force, while this node had its present address. */
     private boolean isConfirmed;
 
-    OwnIdentity(ClusterConfig config, int self, Environment env, ClusterEntry entry, NodesFile kept) {
+    OwnIdentity(ClusterConfig config, int self, Environment env, OwnCluster ownCluster, NodesFile kept) {
         this.config = config;
         this.self = self;
         this.env = env;
-        this.entry = entry;
+        this.ownCluster = ownCluster;
         boolean hasSameAddress = kept.addresses().stream().anyMatch(each -> each.node() == self && isInFile(each));
         boolean hasSamePeer = kept.addresses().stream().anyMatch(each -> each.node() != self && isInFile(each));
         isAmongSamePeers = hasSameAddress && (hasSamePeer || config.nodes().size() == 1);
-        isConfirmed = hasSameAddress && entry.isEntered() && kept.isConfirmed();
+        isConfirmed = hasSameAddress && ownCluster.stored.isEntered() && kept.isConfirmed();
         // A directory is named after its first log, so that a copy from before release 0.6.0 gets the id of its
         // original.
-        ids = new ProcessIds(env.random().nextLong() | 1, kept.directory().orElseGet(entry::logId));
+        ids = new ProcessIds(env.random().nextLong() | 1, kept.directory().orElseGet(ownCluster.recoveries::logId));
     }
 
     /**
@@ -48,7 +48,7 @@ public final class OwnIdentity {
      */
     boolean distrusts(NodesFile.Address kept) {
         InetSocketAddress address = HostPort.of(kept.hostPort()).toDial();
-        return entry.inForce().isEmpty()
+        return ownCluster.rings.inForce().isEmpty()
                 && !isAmongSamePeers
                 && kept.node() != self
                 && config.nodes().stream()
@@ -78,7 +78,7 @@ public final class OwnIdentity {
         // The log gets another id when the node notices a revert. If the file names the former id, the node has ended
         // before it could record the new incarnation, and the directory counts numbers that were used before the
         // revert.
-        boolean missesRevert = keptLog.isPresent() && keptLog.get() != entry.logId();
+        boolean missesRevert = keptLog.isPresent() && keptLog.get() != ownCluster.recoveries.logId();
         long known = Math.max(keptIncarnation, missesRevert ? env.incarnation() : 0);
         return env.incarnation() > known ? env.incarnation() : AddressBook.above(known, env.random());
     }
@@ -90,18 +90,20 @@ public final class OwnIdentity {
      * A machine that moves to another subnet looks like a copy, so its file must say that it moves.
      */
     public boolean actsAsCopy() {
-        if (config.ringConfig().isMoveFrom(entry.ring())) {
+        if (config.ringConfig().isMoveFrom(ownCluster.rings.ring())) {
             return false;
         }
         RingRecord file = config.ringRecord();
-        boolean isOnlyOld = isConfirmed && file.version() < entry.ring().version();
-        return !isOnlyOld && file.isElsewhereThan(entry.ring(), self);
+        boolean isOnlyOld =
+                isConfirmed && file.version() < ownCluster.rings.ring().version();
+        return !isOnlyOld && file.isElsewhereThan(ownCluster.rings.ring(), self);
     }
 
     /** Remembers if the ring in force matches the configuration file. Returns true at the first match. */
     boolean confirm() {
-        boolean isNews =
-                !isConfirmed && entry.isEntered() && !config.ringRecord().isElsewhereThan(entry.ring(), self);
+        boolean isNews = !isConfirmed
+                && ownCluster.stored.isEntered()
+                && !config.ringRecord().isElsewhereThan(ownCluster.rings.ring(), self);
         isConfirmed |= isNews;
         return isNews;
     }
@@ -115,11 +117,11 @@ public final class OwnIdentity {
                 self,
                 config.name(),
                 address(),
-                () -> config.agreement(entry.settings().version() > 0),
+                () -> config.agreement(ownCluster.rings.settings().version() > 0),
                 config.peerSecrets(),
                 ids,
-                entry::clusterId,
-                () -> entry.recovery().inForce(),
-                entry.version());
+                ownCluster.stored::clusterId,
+                () -> ownCluster.recoveries.known().inForce(),
+                ownCluster.versions.agreed());
     }
 }

@@ -12,7 +12,7 @@ import io.ringleader.loop.Clock;
 import io.ringleader.net.peer.AddressBook;
 import io.ringleader.net.peer.Peers;
 import io.ringleader.node.Environment;
-import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.cluster.OwnCluster;
 import io.ringleader.node.persist.NodesFile;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
@@ -47,19 +47,19 @@ public final class PeerDirectory {
     private final ClusterConfig config;
     private final int self;
     private final Clock clock;
-    private final ClusterEntry entry;
+    private final OwnCluster ownCluster;
     private volatile Map<Integer, HostPort> addresses = Map.of();
     private Set<Integer> needed = Set.of();
     /** The needed nodes, and sometimes more, see {@link #isLeaderMissing}. */
     private Set<Integer> dialed = Set.of();
 
     /** Creates the connections, but does not start them. */
-    public PeerDirectory(ClusterConfig config, int self, Environment env, ClusterEntry entry, NodesFile kept) {
+    public PeerDirectory(ClusterConfig config, int self, Environment env, OwnCluster ownCluster, NodesFile kept) {
         this.config = config;
         this.self = self;
-        this.entry = entry;
+        this.ownCluster = ownCluster;
         clock = env.clock();
-        identity = new OwnIdentity(config, self, env, entry, kept);
+        identity = new OwnIdentity(config, self, env, ownCluster, kept);
         restore(kept);
         long incarnation = identity.chooseIncarnation(book.incarnation(self), kept.log());
         require(incarnation > book.incarnation(self), "each start has a higher incarnation");
@@ -84,7 +84,7 @@ public final class PeerDirectory {
                     "The configuration file names none of the addresses of the other nodes that the data"
                             + " directory has. So this node acts as a copy, and connects only to the addresses in the file. {}"
                             + " If all nodes have moved, use \"ringleader apply\".",
-                    config.ringConfig().moveAdvice(entry.ring()));
+                    config.ringConfig().moveAdvice(ownCluster.rings.ring()));
         }
         for (NodesFile.Address each : kept.addresses()) {
             if (identity.distrusts(each)) {
@@ -147,7 +147,7 @@ public final class PeerDirectory {
     boolean dialNeeded(RaftHost replicas) {
         boolean isNews = false;
         Set<Integer> now = new TreeSet<>();
-        RingRecord newest = entry.ring();
+        RingRecord newest = ownCluster.rings.ring();
         RingRecord file = config.ringRecord();
         for (RingRecord record : List.of(file, newest)) {
             boolean mayDial = record.equals(file) || !identity.actsAsCopy();
@@ -180,8 +180,8 @@ public final class PeerDirectory {
 
     /** Returns whether the ring in force, or a file that is not older, names this address for the node. */
     boolean isPresentAddress(int node, InetSocketAddress address) {
-        return Stream.of(config.ringRecord(), entry.ring())
-                .filter(record -> record.version() >= entry.ring().version())
+        return Stream.of(config.ringRecord(), ownCluster.rings.ring())
+                .filter(record -> record.version() >= ownCluster.rings.ring().version())
                 .flatMap(record -> record.nodes().stream())
                 .anyMatch(member ->
                         member.id() == node && hostPort(member.peer().toDial()).equals(hostPort(address)));

@@ -12,7 +12,7 @@ import io.ringleader.loop.Loop;
 import io.ringleader.mark.Marks;
 import io.ringleader.net.peer.LogEnd;
 import io.ringleader.net.peer.Relative;
-import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.cluster.OwnCluster;
 import io.ringleader.node.replica.PartitionGroup;
 import io.ringleader.node.replica.RaftHost;
 import io.ringleader.raft.Message;
@@ -58,7 +58,7 @@ public final class RevertGuard {
     /** Within this time, every other voter of a partition has sent a heartbeat or announced itself. */
     private static final long QUIET_NANOS = 1_500 * Clock.NANOS_PER_MILLI;
 
-    private final ClusterEntry entry;
+    private final OwnCluster ownCluster;
     private final LogPositions history;
     private final PeerDirectory directory;
     private final Loop loop;
@@ -74,25 +74,25 @@ public final class RevertGuard {
     private boolean hasMissedRepartition;
     private Set<Integer> lastAwaited = Set.of();
 
-    public RevertGuard(ClusterEntry entry, LogPositions history, PeerDirectory directory, Loop loop, Clock clock) {
+    public RevertGuard(OwnCluster ownCluster, LogPositions history, PeerDirectory directory, Loop loop, Clock clock) {
         this.directory = directory;
         this.loop = loop;
-        this.entry = entry;
+        this.ownCluster = ownCluster;
         this.history = history;
         this.clock = clock;
-        startRing = entry.ring();
+        startRing = ownCluster.rings.ring();
     }
 
     /** Returns how far the log has reached; {@link LogEnd#NONE} if other nodes must not learn this now. */
     LogEnd logEnd() {
         LogPositions.Position newest = history.newest();
-        return entry.isLogIdDurable() && newest.segment() > 0
-                ? new LogEnd(entry.logId(), newest.segment(), newest.salt(), newest.offset())
+        return ownCluster.recoveries.isLogIdDurable() && newest.segment() > 0
+                ? new LogEnd(ownCluster.recoveries.logId(), newest.segment(), newest.salt(), newest.offset())
                 : LogEnd.NONE;
     }
 
     boolean lacks(LogEnd logEnd) {
-        return logEnd.log() == entry.logId()
+        return logEnd.log() == ownCluster.recoveries.logId()
                 && history.lacks(new LogPositions.Position(logEnd.segment(), logEnd.salt(), logEnd.offset()));
     }
 
@@ -138,11 +138,11 @@ public final class RevertGuard {
     boolean isBehind(Relative relative, RaftHost replicas) {
         boolean hasSeenLostState = relative.logEnds().stream().anyMatch(this::lacks);
         boolean isRepartitioned =
-                entry.ring().isCoarserThan(relative.agreement().getOrDefault(Schema.PARTITIONS.key(), ""));
-        boolean hasMissedRecovery = entry.recovery().inForce().isAfter(relative.recovery())
-                && relative.logEnds().stream().noneMatch(logEnd -> logEnd.log() == entry.logId())
+                ownCluster.rings.ring().isCoarserThan(relative.agreement().getOrDefault(Schema.PARTITIONS.key(), ""));
+        boolean hasMissedRecovery = ownCluster.recoveries.known().inForce().isAfter(relative.recovery())
+                && relative.logEnds().stream().noneMatch(logEnd -> logEnd.log() == ownCluster.recoveries.logId())
                 && !isSilent(replicas); // a revert gives the log a new id, too
-        return entry.isEntered() && (hasSeenLostState || (isRepartitioned && !hasMissedRecovery));
+        return ownCluster.stored.isEntered() && (hasSeenLostState || (isRepartitioned && !hasMissedRecovery));
     }
 
     /** Called for each handshake with a node that has later partitions. Returns whether this call has silenced a replica. */
@@ -170,15 +170,15 @@ public final class RevertGuard {
 
     private void revertAll(RaftHost replicas) {
         Map<Integer, Long> reverted = new TreeMap<>();
-        if (!entry.isEntered()) {
+        if (!ownCluster.stored.isEntered()) {
             // The log loop may be creating the first replicas of this node again, with their old id.
-            long first = entry.logId();
-            entry.ring().ring().partitionsOf(ServerIds.nodeOf(first)).forEach(each -> reverted.put(each, first));
+            long first = ownCluster.recoveries.logId();
+            ownCluster.rings.ring().ring().partitionsOf(ServerIds.nodeOf(first)).forEach(each -> reverted.put(each, first));
         }
         replicas.groups().forEach(group -> reverted.put(group.partition, group.raft.id()));
         aloneSinceNanos.clear();
         hasNoticedFirst |= replicas.groups().stream().noneMatch(PartitionGroup::isReverted);
-        entry.onReverted(reverted);
+        ownCluster.recoveries.onReverted(reverted);
         markReplicas(replicas);
     }
 
@@ -189,7 +189,7 @@ public final class RevertGuard {
                 replicas.setReverted(group, true);
             }
         }
-        if (!isPolling && !entry.reverted().isEmpty()) {
+        if (!isPolling && !ownCluster.recoveries.reverted().isEmpty()) {
             isPolling = true;
             loop.execute(() -> poll(replicas));
         }
@@ -206,7 +206,7 @@ public final class RevertGuard {
     }
 
     boolean isReverted(int partition, long server) {
-        Map<Integer, Long> reverted = entry.reverted();
+        Map<Integer, Long> reverted = ownCluster.recoveries.reverted();
         return !reverted.isEmpty() && reverted.getOrDefault(partition, 0L) == server;
     }
 
@@ -242,7 +242,7 @@ public final class RevertGuard {
                 .filter(group -> isReverted(group.partition, group.raft.id()))
                 .filter(RevertGuard::isOnlyServer)
                 .toList();
-        Optional<RingRecord> confirmed = alone.isEmpty() ? Optional.empty() : entry.confirmedRing();
+        Optional<RingRecord> confirmed = alone.isEmpty() ? Optional.empty() : ownCluster.rings.confirmedRing();
         Set<Integer> awaited = confirmed
                 .map(record ->
                         unheardNodes(record, ServerIds.nodeOf(alone.get(0).raft.id())))
@@ -306,10 +306,10 @@ public final class RevertGuard {
     /** Lets a reverted replica vote and answer again, once this decision is on disk. */
     void trustAgain(PartitionGroup group, RaftHost replicas, Runnable done) {
         expect(!group.isReverted() || isOnlyServer(group), "a reverted replica continues only as the only voter");
-        entry.forgetReverted(group.partition);
-        entry.whenDurable(() -> {
+        ownCluster.recoveries.forgetReverted(group.partition);
+        ownCluster.stored.whenDurable(() -> {
             if (replicas.group(group.partition) == group && !isReverted(group.partition, group.raft.id())) {
-                require(!entry.isKeptAsReverted(group.partition, group.raft.id()), "trust in a replica is durable");
+                require(!ownCluster.recoveries.isKeptAsReverted(group.partition, group.raft.id()), "trust in a replica is durable");
                 replicas.setReverted(group, false);
             }
             done.run();

@@ -20,7 +20,7 @@ final class MemoryTable {
         long itemBytes = parts.store().bytes();
         long itemLimitBytes = parts.raft().shares().limitBytes();
         long channels = (long) parts.config().partitions()
-                * parts.entry().ring().nodes().size();
+                * parts.ownCluster().rings.ring().nodes().size();
         Stream<NodeFacts.Queue> ofStores = Stream.of(
                 new NodeFacts.Queue("items", itemBytes, itemLimitBytes),
                 new NodeFacts.Queue(

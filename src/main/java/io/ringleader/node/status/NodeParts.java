@@ -11,7 +11,7 @@ import io.ringleader.gateway.session.ClientStats;
 import io.ringleader.gateway.transaction.Coordinator;
 import io.ringleader.node.Environment;
 import io.ringleader.node.apply.StoreHost;
-import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.cluster.OwnCluster;
 import io.ringleader.node.replica.RaftHost;
 import io.ringleader.node.transaction.TransactionResolver;
 import io.ringleader.storage.trash.Trash;
@@ -36,7 +36,7 @@ public record NodeParts(
         ClusterConfig config,
         NodeConfig self,
         Environment env,
-        ClusterEntry entry,
+        OwnCluster ownCluster,
         ClientStats clients,
         Router router,
         Coordinator coordinator,

@@ -21,7 +21,7 @@ public record RingFacts(long version, List<Member> members, List<Member> joining
 
     /** Runs on the raft loop. */
     static RingFacts of(NodeParts parts) {
-        RingRecord record = parts.entry().ring();
+        RingRecord record = parts.ownCluster().rings.ring();
         Map<Integer, HostPort> addresses = NodeList.clientAddresses(
                 record,
                 parts.config().ringRecord(),
@@ -29,7 +29,7 @@ public record RingFacts(long version, List<Member> members, List<Member> joining
                 parts.peerAddresses().get());
         Ring ring = parts.raft().ring();
         return new RingFacts(
-                parts.entry().inForce().isPresent() ? record.version() : 0,
+                parts.ownCluster().rings.inForce().isPresent() ? record.version() : 0,
                 record.nodes().stream()
                         .map(member -> new Member(
                                 member.id(),

@@ -50,7 +50,7 @@ class ClusterEntryTest {
     private final List<Long> adopted = new ArrayList<>();
 
     /** No other node can be reached. */
-    private static final class Nobody implements ClusterEntry.Others {
+    private static final class Nobody implements ClusterSender {
         @Override
         public void announce(ClusterBootstrap.NewNode greeting) {}
 
@@ -61,21 +61,21 @@ class ClusterEntryTest {
         public void send(int node, Cluster cluster) {}
     }
 
-    private static ClusterEntry entry(MemoryDisk disk) throws IOException {
-        return new ClusterEntry(CONFIG, 1, disk, RANDOM);
+    private static OwnCluster ownCluster(MemoryDisk disk) throws IOException {
+        return new OwnCluster(CONFIG, 1, disk, RANDOM);
     }
 
     /** A node that belongs to the cluster already. The test records the rings that it adopts. */
-    private ClusterEntry member(MemoryDisk disk) throws IOException {
+    private OwnCluster member(MemoryDisk disk) throws IOException {
         start(disk, CLUSTER);
-        ClusterEntry entry = entry(disk);
-        entry.connect(
+        OwnCluster ownCluster = ownCluster(disk);
+        ownCluster.connect(
                 process.loop("raft", 0),
                 new LoopRef<>(process.loop("log", 0)),
                 new Nobody(),
                 ring -> adopted.add(ring.version()),
                 replicas -> {});
-        return entry;
+        return ownCluster;
     }
 
     private static Loaded recover(MemoryDisk disk) throws IOException {
@@ -84,18 +84,18 @@ class ClusterEntryTest {
 
     /** Starts the node, which joins the cluster if it is in none. Returns its replicas. */
     private static Map<Integer, PersistentState> start(MemoryDisk disk, Cluster heard) throws IOException {
-        ClusterEntry entry = entry(disk);
+        OwnCluster ownCluster = ownCluster(disk);
         Loaded recovered = recover(disk);
         Map<Integer, PersistentState> replicas = new HashMap<>(recovered.groups());
-        entry.connect(null, null, new Nobody(), ring -> {}, replicas::putAll);
+        ownCluster.connect(null, null, new Nobody(), ring -> {}, replicas::putAll);
         Set<Integer> existing = recovered.groups().keySet();
-        if (!entry.isEntered()) {
-            entry.continueToJoin(existing, recovered.log());
+        if (!ownCluster.stored.isEntered()) {
+            ownCluster.entry.continueToJoin(existing, recovered.log());
         }
-        if (!entry.isEntered()) {
-            entry.onKept(heard, entry.keep(heard, existing, recovered.log()));
+        if (!ownCluster.stored.isEntered()) {
+            ownCluster.entry.onKept(heard, ownCluster.entry.keep(heard, existing, recovered.log()));
         }
-        assertThat(entry.isEntered()).isTrue();
+        assertThat(ownCluster.stored.isEntered()).isTrue();
         recovered.log().close();
         return replicas;
     }
@@ -128,12 +128,12 @@ class ClusterEntryTest {
     @Test
     void nodesOfAnotherClusterAreIgnored() throws IOException {
         MemoryDisk disk = new MemoryDisk(1);
-        ClusterEntry entry = member(disk);
-        entry.onCluster(2, "node2:12211", new Cluster(78, CLUSTER.founders(), CONFIG.ringRecord()));
-        assertThat(entry.isStranger(2)).isTrue();
-        assertThat(entry.isStranger(3)).isFalse();
-        entry.onCluster(2, "node2:12211", CLUSTER);
-        assertThat(entry.isStranger(2)).isFalse();
+        OwnCluster ownCluster = member(disk);
+        ownCluster.entry.onCluster(2, "node2:12211", new Cluster(78, CLUSTER.founders(), CONFIG.ringRecord()));
+        assertThat(ownCluster.entry.isStranger(2)).isTrue();
+        assertThat(ownCluster.entry.isStranger(3)).isFalse();
+        ownCluster.entry.onCluster(2, "node2:12211", CLUSTER);
+        assertThat(ownCluster.entry.isStranger(2)).isFalse();
     }
 
     /** The disks of all nodes may not be mounted. The operator must not begin a new cluster then. */
@@ -152,7 +152,7 @@ class ClusterEntryTest {
         assertThat(start(disk, CLUSTER))
                 .as("the node belongs to the older cluster")
                 .isEmpty();
-        assertThat(entry(disk).isEntered()).isTrue();
+        assertThat(ownCluster(disk).stored.isEntered()).isTrue();
     }
 
     /** The later ring may assign the partitions to other nodes than the ring with which the groups began. */
@@ -165,14 +165,14 @@ class ClusterEntryTest {
     @Test
     void aNodeThatStartsWithAnOlderFileGoesByTheRingInForce() throws IOException {
         MemoryDisk disk = new MemoryDisk(1);
-        ClusterEntry entry = member(disk);
+        OwnCluster ownCluster = member(disk);
         RingRecord next = new ClusterOptions()
                 .changed(options -> options.nodes = 5)
                 .ringRecord()
                 .withVersion(2);
-        entry.onRecord(new ClusterRecord(next, ClusterSettings.NONE));
+        ownCluster.rings.onRecord(new ClusterRecord(next, ClusterSettings.NONE));
         world.runMillis(1);
-        assertThat(entry(disk).inForce()).contains(next);
+        assertThat(ownCluster(disk).rings.inForce()).contains(next);
     }
 
     /** Suppose the cluster began before the operator wrote the last two nodes into the file. */
@@ -180,8 +180,8 @@ class ClusterEntryTest {
     void theLogSaysHowToChangeToTheRingOfTheFile() throws IOException {
         MemoryDisk disk = new MemoryDisk(1);
         start(disk, CLUSTER);
-        try (CapturedLog log = new CapturedLog(ClusterEntry.class)) {
-            new ClusterEntry(new ClusterOptions().changed(options -> options.nodes = 5), 1, disk, RANDOM);
+        try (CapturedLog log = new CapturedLog(RingKeeper.class)) {
+            new OwnCluster(new ClusterOptions().changed(options -> options.nodes = 5), 1, disk, RANDOM);
             assertThat(log.warnings())
                     .singleElement()
                     .asString()
@@ -209,17 +209,18 @@ class ClusterEntryTest {
 
     @Test
     void aRingIsFollowedOnlyWhenItIsOnDisk() throws IOException {
-        ClusterEntry entry = member(new MemoryDisk(1));
+        OwnCluster ownCluster = member(new MemoryDisk(1));
         RingRecord first = CONFIG.ringRecord();
         process.stall("log", 1_000_000_000);
-        entry.onRecord(new ClusterRecord(first.withVersion(3), ClusterSettings.NONE));
-        entry.onRecord(new ClusterRecord(first.withVersion(2), ClusterSettings.NONE));
+        ownCluster.rings.onRecord(new ClusterRecord(first.withVersion(3), ClusterSettings.NONE));
+        ownCluster.rings.onRecord(new ClusterRecord(first.withVersion(2), ClusterSettings.NONE));
         world.runMillis(900);
         assertThat(adopted).as("it is not on disk yet").isEmpty();
         world.runMillis(200);
         assertThat(adopted).containsExactly(3L);
-        entry.onCluster(2, "node2:12211", CLUSTER.with(CLUSTER.record().with(first.withVersion(2))));
-        entry.onRecord(new ClusterRecord(first.withVersion(3), ClusterSettings.NONE));
+        ownCluster.entry.onCluster(
+                2, "node2:12211", CLUSTER.with(CLUSTER.record().with(first.withVersion(2))));
+        ownCluster.rings.onRecord(new ClusterRecord(first.withVersion(3), ClusterSettings.NONE));
         world.runMillis(1);
         assertThat(adopted).as("no newer ring has arrived").containsExactly(3L);
     }
@@ -229,7 +230,7 @@ class ClusterEntryTest {
         MemoryDisk disk = new MemoryDisk(1);
         start(disk, CLUSTER);
         ClusterConfig other = new ClusterOptions().changed(options -> options.partitions = 8);
-        assertThatThrownBy(() -> new ClusterEntry(other, 1, disk, RANDOM))
+        assertThatThrownBy(() -> new OwnCluster(other, 1, disk, RANDOM))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("cluster.partitions is 8, but the cluster has 4. Put the former number back");
     }
@@ -238,7 +239,7 @@ class ClusterEntryTest {
     void aFileWithPartitionKeysIsRefusedForDataWithoutThem() throws IOException {
         MemoryDisk disk = new MemoryDisk(1);
         start(disk, CLUSTER);
-        assertThatThrownBy(() -> new ClusterEntry(CONFIG.with(Schema.PARTITION_KEYS, true), 1, disk, RANDOM))
+        assertThatThrownBy(() -> new OwnCluster(CONFIG.with(Schema.PARTITION_KEYS, true), 1, disk, RANDOM))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("has no partition keys, so remove cluster.partition_keys");
     }
@@ -247,10 +248,10 @@ class ClusterEntryTest {
     void dataWithPartitionKeysOpensOnlyWithThem() throws IOException {
         MemoryDisk disk = new MemoryDisk(1);
         start(disk, CLUSTER.with(CLUSTER.record().with(CLUSTER.ring().withPartitionKeys())));
-        assertThatThrownBy(() -> entry(disk))
+        assertThatThrownBy(() -> ownCluster(disk))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("write \"partition_keys = true\" under [cluster]");
-        assertThat(new ClusterEntry(CONFIG.with(Schema.PARTITION_KEYS, true), 1, disk, RANDOM).isEntered())
+        assertThat(new OwnCluster(CONFIG.with(Schema.PARTITION_KEYS, true), 1, disk, RANDOM).stored.isEntered())
                 .isTrue();
     }
 }

@@ -18,7 +18,7 @@ import io.ringleader.lab.sim.SecondProcess;
 import io.ringleader.lab.sim.SimProxy;
 import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
-import io.ringleader.node.cluster.ClusterEntry;
+import io.ringleader.node.cluster.OwnCluster;
 import io.ringleader.store.command.Closure;
 import java.io.IOException;
 import java.util.List;
@@ -211,7 +211,7 @@ class MissedRepartitionTest {
     }
 
     private void startWithNewFile(int node) throws IOException {
-        new ClusterEntry(cluster.file(cluster.ring()), node, cluster.disk(node).copy(1), new Random(1));
+        new OwnCluster(cluster.file(cluster.ring()), node, cluster.disk(node).copy(1), new Random(1));
     }
 
     @Test
