@@ -58,7 +58,7 @@ public class StoppedNode implements Closeable {
 
     private final String cluster;
     private final Closeable lock;
-    /** How many partitions share one sequence of cas ids, so that no two of them give the same id. */
+    /** The number of partitions for the stores. A store needs it to choose cas ids that no other partition chooses. */
     private final int partitionsWithCas;
 
     private final Optional<ClockFile> clockFile;

@@ -22,7 +22,7 @@ public record RingConfig(long version, int virtualNodes, double loadFactor, Layo
         return movesFrom == stored.version() && version > movesFrom;
     }
 
-    /** Returns what the operator must write into this file if the machines move away from the stored ring. */
+    /** Returns the advice for a node whose addresses differ from those of the stored ring: how to declare a move in this file. */
     public String moveAdvice(RingRecord stored) {
         long inForce = stored.version();
         String ignored = movesFrom == 0
@@ -32,7 +32,7 @@ public record RingConfig(long version, int virtualNodes, double loadFactor, Layo
                 + howToMove(inForce) + ", and restart this node.";
     }
 
-    /** Returns the part of a sentence that names the settings for a move away from this version of the ring. */
+    /** Returns the words "write ... under [ring]", with the two settings that declare a move from the ring with this version. */
     public static String howToMove(long inForce) {
         return "write \"version = " + (inForce + 1) + "\" and \"moves_from = " + inForce + "\" under [ring]";
     }

@@ -24,7 +24,7 @@ public final class AbandonDetector {
 
     private final ClientServices services;
     private final CommandQueue queue;
-    private final CommandCanceller cancellation;
+    private final CommandCanceller canceller;
 
     /** When input last arrived after a reply or after backpressure, by the {@link AwakeClock}. */
     private long progressNanos;
@@ -46,10 +46,10 @@ public final class AbandonDetector {
     /** {@link #WAIT_NANOS} before the end of the connection. The client has waited for each command that is older. */
     private long cutoffNanos;
 
-    AbandonDetector(ClientServices services, CommandQueue queue, CommandCanceller cancellation) {
+    AbandonDetector(ClientServices services, CommandQueue queue, CommandCanceller canceller) {
         this.services = services;
         this.queue = queue;
-        this.cancellation = cancellation;
+        this.canceller = canceller;
     }
 
     void continueWait(long waitedNanos) {
@@ -121,7 +121,7 @@ public final class AbandonDetector {
             Marks.reached("a client gives up a write");
             isDecided = true;
             countCancelledFrom(write);
-            cancellation.giveUpFrom(write);
+            canceller.giveUpFrom(write);
         }
     }
 

@@ -36,11 +36,11 @@ final class ClientBackpressure implements Budget.Waiter {
     private final ClientConnection client;
     private final CommandQueue queue;
     private final CurrentStep step;
-    private final ReplyMemory answers;
+    private final ReplyMemory replyMemory;
     private final Runnable wakeSession;
-    private final ErrorReplies refusals;
+    private final ErrorReplies errorReplies;
     private final Login login;
-    private final AbandonDetector departure;
+    private final AbandonDetector abandonDetector;
     private final QuietGets quietGets;
     private final CommandDeadline deadline;
     /** For the commands in the queue. */
@@ -66,15 +66,15 @@ final class ClientBackpressure implements Budget.Waiter {
     /** Null unless the session reads a long get. */
     private LongGetMemory longGet;
 
-    ClientBackpressure(SessionParts parts, ErrorReplies refusals, Login login, AbandonDetector departure) {
-        this.refusals = refusals;
+    ClientBackpressure(SessionParts parts, ErrorReplies errorReplies, Login login, AbandonDetector abandonDetector) {
+        this.errorReplies = errorReplies;
         this.login = login;
-        this.departure = departure;
+        this.abandonDetector = abandonDetector;
         services = parts.services;
         client = parts.client;
         queue = parts.queue;
         step = parts.step;
-        answers = parts.answers;
+        replyMemory = parts.replyMemory;
         quietGets = parts.quietGets;
         deadline = parts.deadline;
         wakeSession = parts.wakeSession;
@@ -137,7 +137,7 @@ final class ClientBackpressure implements Budget.Waiter {
         if (!client.isOpen()
                 || client.isClosing()
                 || login.isDelaying()
-                || client.unreadBytes() >= answers.ownRoomBytes()) {
+                || client.unreadBytes() >= replyMemory.ownRoomBytes()) {
             return false;
         }
         if (type == RequestType.LONG_GET) {
@@ -193,7 +193,7 @@ final class ClientBackpressure implements Budget.Waiter {
         }
         claim.shrink(0);
         // One request without a key needs no claim, so an operator can log in and send stats while the budget is full.
-        return answers.claimForReplies() && (type == RequestType.LOCAL || claimInLane());
+        return replyMemory.claimForReplies() && (type == RequestType.LOCAL || claimInLane());
     }
 
     /**
@@ -245,7 +245,7 @@ final class ClientBackpressure implements Budget.Waiter {
             return true;
         }
         if (client.isStalled() && client.isOpen()) {
-            client.socket().setReading(departure.watchesForEnd());
+            client.socket().setReading(abandonDetector.watchesForEnd());
             resumeReading(); // the session may have made room already, and perhaps no later event follows
             return true;
         }
@@ -292,7 +292,7 @@ final class ClientBackpressure implements Budget.Waiter {
     void refuse(Request request, boolean isFirst) {
         if (isFirst && !client.isClosing()) {
             queue.add(Command.Type.LINE).replyWith(request.reply());
-            refusals.refuseFirst(request.isWrite(), LocalReplies.noRoom(request.isWrite()));
+            errorReplies.refuseFirst(request.isWrite(), LocalReplies.noRoom(request.isWrite()));
         }
         commands--;
         isRefusing = commands > 0;
@@ -302,12 +302,8 @@ final class ClientBackpressure implements Budget.Waiter {
 
     /** Releases the memory of the answered commands, and of the replies that the client has read. */
     void releaseUnused() {
-        releaseReadReplies();
+        replyMemory.releaseUnused();
         claim.shrink(queue.chargedBytes() + (client.isStalled() && !client.isClosing() ? bytes : 0));
-    }
-
-    void releaseReadReplies() {
-        answers.releaseUnused();
     }
 
     void endLongGet() {
@@ -318,7 +314,7 @@ final class ClientBackpressure implements Budget.Waiter {
     }
 
     void onClosed() {
-        answers.release();
+        replyMemory.release();
         claim.stopWaiting();
         endLongGet();
         releaseAfterLastResult();

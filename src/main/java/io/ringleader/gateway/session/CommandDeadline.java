@@ -26,7 +26,7 @@ final class CommandDeadline {
     private final ClientServices services;
     private final ClientConnection client;
     private final CommandQueue queue;
-    private final SessionTimer alarm;
+    private final SessionAlarm alarm;
 
     /** Since when the first command has been waiting for this gateway. */
     private long sinceNanos;
@@ -49,7 +49,7 @@ final class CommandDeadline {
         this.services = services;
         this.client = client;
         this.queue = queue;
-        alarm = new SessionTimer(services.loop(), wakeSession);
+        alarm = new SessionAlarm(services.loop(), wakeSession);
     }
 
     /** Returns the error for a command whose deadline has passed. */

@@ -20,7 +20,7 @@ final class CurrentStep {
     /** An audit compares a command with this many earlier commands. */
     private static final int AUDITED_COMMANDS = 64;
 
-    final PipelineOrder together = new PipelineOrder();
+    final PipelineOrder pipelineOrder = new PipelineOrder();
     private final CommandQueue queue;
     /** Null in the default order. */
     private final KeyOrder keyOrder;
@@ -33,7 +33,7 @@ final class CurrentStep {
 
     CurrentStep(CommandQueue queue, CommandOrder order) {
         this.queue = queue;
-        keyOrder = order == CommandOrder.KEY ? new KeyOrder(queue, together) : null;
+        keyOrder = order == CommandOrder.KEY ? new KeyOrder(queue, pipelineOrder) : null;
     }
 
     /** Returns the number of the first command behind this step. */
@@ -60,7 +60,7 @@ final class CurrentStep {
 
     /** Begins a new step. */
     void clear() {
-        together.clear();
+        pipelineOrder.clear();
         if (keyOrder != null) {
             keyOrder.clear();
         }
@@ -76,7 +76,7 @@ final class CurrentStep {
 
     /** Whether this plain command, the first behind the step, may be in flight together with the commands of this step. */
     boolean admits(Command next) {
-        return keyOrder == null ? together.admits(next) : keyOrder.admits(end);
+        return keyOrder == null ? pipelineOrder.admits(next) : keyOrder.admits(end);
     }
 
     /** Adds the first command behind this step, and returns its number. */
@@ -86,7 +86,7 @@ final class CurrentStep {
 
     /** Called when a plain command joins this step. */
     void onJoined(Command command) {
-        together.add(command);
+        pipelineOrder.add(command);
         if (keyOrder != null) {
             keyOrder.add(command);
         }
@@ -146,7 +146,7 @@ final class CurrentStep {
     }
 
     void onTransactionEnded(Set<Long> keys) {
-        together.release(keys);
+        pipelineOrder.release(keys);
         missing--;
     }
 

@@ -10,10 +10,10 @@ import io.ringleader.memcached.Failure;
 final class ErrorReplies {
     private final CommandQueue queue;
     private final CurrentStep step;
-    private final ReplyMemory answers;
+    private final ReplyMemory replyMemory;
     private final CommandDeadline deadline;
-    private final CommandCanceller cancellation;
-    private final LocalReplies outcomes;
+    private final CommandCanceller canceller;
+    private final LocalReplies localReplies;
     private final QuietGets quietGets;
     private final Runnable wakeSession;
     private final OpenTransaction transaction;
@@ -22,13 +22,13 @@ final class ErrorReplies {
         this.transaction = transaction;
         queue = parts.queue;
         step = parts.step;
-        answers = parts.answers;
+        replyMemory = parts.replyMemory;
         deadline = parts.deadline;
-        cancellation = parts.cancellation;
-        outcomes = parts.outcomes;
+        canceller = parts.canceller;
+        localReplies = parts.localReplies;
         quietGets = parts.quietGets;
         wakeSession = parts.wakeSession;
-        answers.whenOverdue(this::onNoRoomForResult);
+        replyMemory.whenOverdue(this::onNoRoomForResult);
     }
 
     /** Refuses the first command if its deadline has passed. Returns whether the deadline has passed. */
@@ -47,13 +47,13 @@ final class ErrorReplies {
      */
     boolean refuseIfGivenUp() {
         long number = queue.head();
-        if (!cancellation.hasGivenUp(number)) {
+        if (!canceller.hasGivenUp(number)) {
             return false;
         }
         Command first = queue.first();
         queue.cut(first.isOpenWriteWithReply() ? number + 1 : number);
         if (first.isAwaitedCommit) {
-            outcomes.setReply(number, InteractiveTransaction.GIVEN_UP);
+            localReplies.setReply(number, InteractiveTransaction.GIVEN_UP);
         } else if (!queue.isEmpty()) {
             refuseFirst(true, Failure.notApplied(ResultHandler.GIVEN_UP));
         }
@@ -64,9 +64,9 @@ final class ErrorReplies {
     private void onNoRoomForResult() {
         Command first = queue.first();
         if (first == null) {
-            answers.stopWaiting(); // the session has given up, and its connection is about to close
+            replyMemory.stopWaiting(); // the session has given up, and its connection is about to close
         } else if (first.type == Command.Type.PLAIN) {
-            answers.stopWaiting();
+            replyMemory.stopWaiting();
             if (transaction.isOpen() && !step.isEmpty()) {
                 transaction.get().onOverdue();
             } else {
@@ -85,7 +85,7 @@ final class ErrorReplies {
             if (write && command.isKey()) {
                 step.stopGrowing(); // the error will end the gat, so its unsent keys must not be touched
             }
-            outcomes.fail(number, write, failure);
+            localReplies.fail(number, write, failure);
         } else if (command != null && isOfNextGet(command)) {
             refuseFirst(false, failure); // otherwise the repeated get would wait for the same partition again
         } else {
@@ -115,12 +115,12 @@ final class ErrorReplies {
         // The first command fails last, because its reply lets the session continue.
         for (long number = queue.head() + 1; number < end && queue.has(number); number++) {
             queue.get(number).dismiss();
-            outcomes.fail(number, false, failure);
+            localReplies.fail(number, false, failure);
         }
         if (transaction.isOpen()) {
             transaction.get().forbidCommit(failure.serverError());
         }
-        outcomes.fail(queue.head(), write, failure);
+        localReplies.fail(queue.head(), write, failure);
     }
 
     /**

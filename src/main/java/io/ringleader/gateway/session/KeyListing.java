@@ -47,7 +47,7 @@ final class KeyListing {
     /** Receives the last line of the list, or the line that refuses it. */
     private Consumer<byte[]> reply;
     /** Null while no list is being sent. */
-    private KeyListSource dump;
+    private KeyListSource source;
 
     /** How many lists have ended. */
     private int lists;
@@ -70,8 +70,8 @@ final class KeyListing {
     /** Begins the list for {@code lru_crawler metadump}, or answers that another list is being made. */
     void begin(Consumer<byte[]> lastLine) {
         reply = lastLine;
-        dump = node.beginMetadump().orElse(null);
-        if (dump == null) {
+        source = node.beginMetadump().orElse(null);
+        if (source == null) {
             reply.accept(BUSY);
             return;
         }
@@ -82,8 +82,8 @@ final class KeyListing {
     /** Begins to send all current items of the partition, or answers that too many backups are reading them. */
     void beginBackup(Administration.Backup backup, Consumer<byte[]> lastLine) {
         reply = lastLine;
-        dump = node.beginBackup(backup).orElse(null);
-        if (dump == null) {
+        source = node.beginBackup(backup).orElse(null);
+        if (source == null) {
             reply.accept(TOO_MANY_BACKUPS);
             return;
         }
@@ -106,8 +106,8 @@ final class KeyListing {
         if (!waiting) {
             return; // the connection was closed meanwhile
         }
-        dump = node.beginCachedump(limit).orElse(null);
-        if (dump == null) {
+        source = node.beginCachedump(limit).orElse(null);
+        if (source == null) {
             loop.schedule(TURN_NANOS, () -> awaitTurn(limit));
             return;
         }
@@ -127,7 +127,7 @@ final class KeyListing {
         int watched = lists;
         long piecesThen = piecesTaken;
         loop.schedule(nanos, () -> {
-            boolean goesOn = dump != null && lists == watched;
+            boolean goesOn = source != null && lists == watched;
             if (goesOn && piecesTaken == piecesThen && !pieceAsked) {
                 connection.close("it did not read the list that it had asked for");
             } else if (goesOn) {
@@ -137,21 +137,21 @@ final class KeyListing {
     }
 
     boolean isSending() {
-        return dump != null;
+        return source != null;
     }
 
     /** Makes the next piece if the client has read all earlier pieces. */
     void sendNext() {
-        boolean due = dump != null && !pieceAsked && connection.pendingOutputBytes() == 0;
+        boolean due = source != null && !pieceAsked && connection.pendingOutputBytes() == 0;
         if (due) {
             pieceAsked = true;
-            dump.next(this::take);
+            source.next(this::take);
         }
     }
 
     void take(byte[] piece, byte[] end) {
         pieceAsked = false;
-        if (dump == null) {
+        if (source == null) {
             return; // the connection was closed meanwhile
         }
         // Some programs read until a reply ends in OK, and would miss a list that comes later. So OK is sent together
@@ -180,9 +180,9 @@ final class KeyListing {
     /** Ends the list. Also called when the connection is closed. */
     void end() {
         waiting = false;
-        if (dump != null) {
-            dump.end();
-            dump = null;
+        if (source != null) {
+            source.end();
+            source = null;
             lists++;
         }
     }

@@ -22,7 +22,7 @@ final class KeyOrder {
     private static final int SLOTS_PER_COMMAND = 3;
 
     private final CommandQueue queue;
-    private final PipelineOrder together;
+    private final PipelineOrder pipelineOrder;
 
     private boolean hasReads;
     private boolean hasWrites;
@@ -40,9 +40,9 @@ final class KeyOrder {
     /** The table has the commands from {@link #base} up to this number. */
     private long listed;
 
-    KeyOrder(CommandQueue queue, PipelineOrder together) {
+    KeyOrder(CommandQueue queue, PipelineOrder pipelineOrder) {
         this.queue = queue;
-        this.together = together;
+        this.pipelineOrder = pipelineOrder;
     }
 
     /** Begins a new step. */
@@ -67,10 +67,10 @@ final class KeyOrder {
     /** Whether the first command behind the step may join the step. The first key of a get decides for all its keys. */
     boolean admits(long number) {
         Command next = queue.get(number);
-        if (together.hasTransactions() || (next.isWrite() ? next.isWriteWithValue() && hasReads : hasGats)) {
+        if (pipelineOrder.hasTransactions() || (next.isWrite() ? next.isWriteWithValue() && hasReads : hasGats)) {
             return false;
         }
-        if (barrier >= queue.head() && (hasGats || !together.admits(next))) {
+        if (barrier >= queue.head() && (hasGats || !pipelineOrder.admits(next))) {
             return false;
         }
         boolean mayConflict = next.isWrite() ? hasReads || hasGats : hasWrites;

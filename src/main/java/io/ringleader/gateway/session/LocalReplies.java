@@ -13,20 +13,20 @@ import java.util.Arrays;
 final class LocalReplies {
     private final ClientStats stats;
     private final CommandQueue queue;
-    private final ReplyMemory answers;
-    private final CommandCanceller cancellation;
+    private final ReplyMemory replyMemory;
+    private final CommandCanceller canceller;
     private final Runnable wakeSession;
 
     LocalReplies(
             ClientStats stats,
             CommandQueue queue,
-            ReplyMemory answers,
-            CommandCanceller cancellation,
+            ReplyMemory replyMemory,
+            CommandCanceller canceller,
             Runnable wakeSession) {
         this.stats = stats;
         this.queue = queue;
-        this.answers = answers;
-        this.cancellation = cancellation;
+        this.replyMemory = replyMemory;
+        this.canceller = canceller;
         this.wakeSession = wakeSession;
     }
 
@@ -38,7 +38,7 @@ final class LocalReplies {
     /** Answers the command with a result that is encoded like the results of a store. */
     void setResult(long number, byte[] result) {
         if (queue.has(number)) {
-            answers.shrinkClaim(queue.get(number), result.length);
+            replyMemory.shrinkClaim(queue.get(number), result.length);
             queue.keepResult(queue.get(number), result, 0, result.length);
         }
         wakeSession.run();
@@ -80,10 +80,10 @@ final class LocalReplies {
         ByteWriter line = new ByteWriter();
         failure.writeAs(command.reply, line);
         if (write && !command.reply.reportsFailures()) {
-            cancellation.dropRepliesBehind(number);
+            canceller.dropRepliesBehind(number);
         }
-        if (write && (!command.reply.reportsFailures() || (failure.isUncertain() && cancellation.hasLaterCommands()))) {
-            cancellation.giveUpFrom(number);
+        if (write && (!command.reply.reportsFailures() || (failure.isUncertain() && canceller.hasLaterCommands()))) {
+            canceller.giveUpFrom(number);
         }
         setReply(number, line.toByteArray());
     }
@@ -105,7 +105,7 @@ final class LocalReplies {
 
             @Override
             public boolean hasGivenUp(long slot) {
-                return cancellation.hasGivenUp(number);
+                return canceller.hasGivenUp(number);
             }
         };
     }

@@ -5,7 +5,7 @@ final class Login {
     private final ClientServices services;
     private final ClientConnection client;
     private final CommandQueue queue;
-    private final LocalReplies outcomes;
+    private final LocalReplies localReplies;
     private final OpenSession session;
 
     private String user = "";
@@ -19,7 +19,7 @@ final class Login {
         services = parts.services;
         client = parts.client;
         queue = parts.queue;
-        outcomes = parts.outcomes;
+        localReplies = parts.localReplies;
     }
 
     /** Returns the name of the user; empty before a login. */
@@ -48,7 +48,7 @@ final class Login {
         isDelaying = true;
         services.loop().schedule(ClientLimit.loginPauseNanos(failures++), () -> {
             isDelaying = false;
-            outcomes.setReply(number, reply);
+            localReplies.setReply(number, reply);
         });
     }
 

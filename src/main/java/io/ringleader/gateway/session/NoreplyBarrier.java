@@ -29,7 +29,7 @@ final class NoreplyBarrier {
     private final CommandQueue queue;
     private final UnawaitedWrites unawaited;
     private final Runnable wakeSession;
-    private final SessionTimer alarm;
+    private final SessionAlarm alarm;
     private final long waitMaxNanos;
 
     NoreplyBarrier(ClientServices services, CommandQueue queue, Runnable wakeSession) {
@@ -37,7 +37,7 @@ final class NoreplyBarrier {
         this.queue = queue;
         this.wakeSession = wakeSession;
         unawaited = services.memory().unawaited;
-        alarm = new SessionTimer(services.loop(), wakeSession);
+        alarm = new SessionAlarm(services.loop(), wakeSession);
         waitMaxNanos = Math.min(WAIT_MAX_NANOS, services.memory().commands.maxWaitNanos() / WAIT_SHARE);
     }
 

@@ -9,28 +9,27 @@ import java.util.Set;
  * is not allowed, and {@link SoloCommands} refuses it.
  */
 final class OneShotTransactions {
-    final ClientWait waiting;
-
     private final ClientServices services;
     private final CommandQueue queue;
     private final CurrentStep step;
-    private final LocalReplies outcomes;
-    private final OpenTransaction interactive;
+    private final LocalReplies localReplies;
+    private final OpenTransaction transaction;
     private final SoloCommands solo;
+    private final ClientWait clientWait;
 
-    OneShotTransactions(SessionParts parts, OpenTransaction interactive, SoloCommands solo) {
-        this.interactive = interactive;
+    OneShotTransactions(SessionParts parts, OpenTransaction transaction, SoloCommands solo) {
+        this.transaction = transaction;
         this.solo = solo;
         services = parts.services;
         queue = parts.queue;
         step = parts.step;
-        outcomes = parts.outcomes;
-        waiting = new ClientWait(parts);
+        localReplies = parts.localReplies;
+        clientWait = parts.clientWait;
     }
 
     /** Returns whether the transaction may join the current step. */
     boolean admit(Command next) {
-        if (interactive.isOpen()) {
+        if (transaction.isOpen()) {
             return step.isEmpty();
         }
         if (next.parsed == null) {
@@ -39,13 +38,13 @@ final class OneShotTransactions {
         if (next.parsed.waiting().isPresent()) {
             return step.isOver();
         }
-        return step.together.admitsTransaction(next.parsed.keyHashes())
+        return step.pipelineOrder.admitsTransaction(next.parsed.keyHashes())
                 && (!step.hasInFlight() || services.transactions().haveRoom(next.parsed));
     }
 
     /** @param sinceNanos when the timeout of the transaction has begun */
     void begin(Command command, long number, long sinceNanos) {
-        if (interactive.isOpen()) {
+        if (transaction.isOpen()) {
             solo.begin(command, number);
             return;
         }
@@ -54,21 +53,21 @@ final class OneShotTransactions {
         queue.forgetBytes(command);
         Set<Long> keys = parsed.keyHashes();
         expect(!queue.first().isInFlight, "a transaction begins after earlier plain commands");
-        step.together.addTransaction(keys);
+        step.pipelineOrder.addTransaction(keys);
         if (parsed.mistake().isPresent()) {
-            step.together.release(keys);
-            outcomes.setMistake(number, parsed.mistake().get());
+            step.pipelineOrder.release(keys);
+            localReplies.setMistake(number, parsed.mistake().get());
             return;
         }
         if (parsed.waiting().isPresent()) {
-            waiting.begin(parsed, number, sinceNanos);
+            clientWait.begin(parsed, number, sinceNanos);
             return;
         }
         step.onTransactionSent();
         Runnable onEnd = () -> step.onTransactionEnded(keys);
-        services.transactions().begin(parsed, sinceNanos, outcomes.handlerOf(number, onEnd), mistake -> {
+        services.transactions().begin(parsed, sinceNanos, localReplies.handlerOf(number, onEnd), mistake -> {
             onEnd.run();
-            outcomes.setMistake(number, mistake);
+            localReplies.setMistake(number, mistake);
         });
     }
 }

@@ -51,7 +51,7 @@ final class OpenTransaction {
         if (command.reply.isSilentRemoval()) {
             // The error of the set has forbidden the commit, so the old value stays.
             parts.queue.forgetBytes(command);
-            parts.outcomes.setReply(number, Command.NO_REPLY);
+            parts.localReplies.setReply(number, Command.NO_REPLY);
             return;
         }
         open.command(command.array(), command.length(), number);

@@ -16,9 +16,9 @@ import java.util.stream.LongStream;
  *
  * <p>Suppose a client writes a value and then releases the lock on this value. The two keys may be in different
  * partitions, which have separate logs. If both commands began at once, another client could get the lock and still read
- * the old value. So the commands begin in steps. A <i>step</i> is the longest beginning of the queue that may be in flight
- * {@link PipelineOrder}, such as reads, or writes to one partition. The next step begins when this step is answered.
- * With {@code --order key}, steps are longer, see {@link KeyOrder}.
+ * the old value. So the commands begin in steps. A <i>step</i> is the longest beginning of the queue whose commands may be in
+ * flight together, such as reads, or writes to one partition. {@link PipelineOrder} has the rules. The next step begins when this
+ * step is answered. With {@code --order key}, steps are longer, see {@link KeyOrder}.
  */
 final class PipelineExecutor implements ResultHandler {
     private final ClientServices services;
@@ -31,17 +31,17 @@ final class PipelineExecutor implements ResultHandler {
 
     // Memory for the commands and their results
     private final ClientBackpressure backpressure;
-    private final StepMemory room;
-    private final ReplyMemory answers;
+    private final StepMemory stepMemory;
+    private final ReplyMemory replyMemory;
 
     // Commands that wait before they begin
     private final QuietGets quietGets;
-    private final NoreplyBarrier earlierWrites;
+    private final NoreplyBarrier noreplyBarrier;
 
     // Commands that fail, or are sent again
-    private final CommandCanceller cancellation;
+    private final CommandCanceller canceller;
     private final CommandDeadline deadline;
-    private final ErrorReplies refusals;
+    private final ErrorReplies errorReplies;
     private final RepeatedReads repeatedReads;
     private final RepeatedGats repeatedGats;
 
@@ -49,17 +49,18 @@ final class PipelineExecutor implements ResultHandler {
     private final RunBuilder runs; // pipelined writes to several partitions, executed like one transaction
     private final OpenTransaction transaction;
     private final OneShotTransactions oneShots;
+    private final ClientWait clientWait;
     private final SoloCommands solo;
 
     PipelineExecutor(
             SessionParts parts,
             OpenTransaction transaction,
-            ErrorReplies refusals,
+            ErrorReplies errorReplies,
             SoloCommands solo,
             ClientBackpressure backpressure) {
         this.backpressure = backpressure;
         this.transaction = transaction;
-        this.refusals = refusals;
+        this.errorReplies = errorReplies;
         this.solo = solo;
         services = parts.services;
         router = services.router();
@@ -68,12 +69,13 @@ final class PipelineExecutor implements ResultHandler {
         timer = parts.timer;
         step = parts.step;
         wakeSession = parts.wakeSession;
-        room = parts.room;
-        answers = parts.answers;
+        stepMemory = parts.stepMemory;
+        replyMemory = parts.replyMemory;
         quietGets = parts.quietGets;
-        earlierWrites = parts.earlierWrites;
-        cancellation = parts.cancellation;
+        noreplyBarrier = parts.noreplyBarrier;
+        canceller = parts.canceller;
         deadline = parts.deadline;
+        clientWait = parts.clientWait;
         repeatedReads = new RepeatedReads(parts);
         repeatedGats = new RepeatedGats(parts, this::send);
         runs = new RunBuilder(parts);
@@ -84,7 +86,7 @@ final class PipelineExecutor implements ResultHandler {
     void execute() {
         do {
             writeReplies();
-        } while (advance() || endWaitIfUnheard());
+        } while (advance() || clientWait.endIfUnheard());
         step.checkInvariants();
     }
 
@@ -104,25 +106,20 @@ final class PipelineExecutor implements ResultHandler {
     /** Refuses the first command if its time is over. Called while this command cannot begin its next try, as in a pause. */
     private boolean refuseWhileBlocked() {
         long nowNanos = services.clock().monotonicNanos();
-        refusals.dropRestOfFailedGet();
+        errorReplies.dropRestOfFailedGet();
         if (transaction.refuseIfOverdue(nowNanos) || repeatedGats.refuseIfOverdue(nowNanos)) {
             return true;
         }
         if (!deadline.hasPassed(nowNanos)) {
             deadline.setAlarm(nowNanos);
-            return queue.skipsToEnd() && prepareFirstReply() && answers.claimForReplies(); // keys were dropped
+            return queue.skipsToEnd() && prepareFirstReply() && replyMemory.claimForReplies(); // keys were dropped
         }
-        if (!step.isEmpty() || queue.first().isSentWrite || !answers.claimForReplies()) {
+        if (!step.isEmpty() || queue.first().isSentWrite || !replyMemory.claimForReplies()) {
             return false;
         }
         return hasGivenUp(queue.head())
-                ? step.isOver() && refusals.refuseIfGivenUp()
-                : refusals.refuseIfOverdue(nowNanos);
-    }
-
-    /** See {@link ClientWait#endIfUnheard}. */
-    boolean endWaitIfUnheard() {
-        return oneShots.waiting.endIfUnheard();
+                ? step.isOver() && errorReplies.refuseIfGivenUp()
+                : errorReplies.refuseIfOverdue(nowNanos);
     }
 
     // ---- 1. Choose the commands that may begin
@@ -132,19 +129,19 @@ final class PipelineExecutor implements ResultHandler {
      * passes all checks, and begins in {@link #growStep}.
      */
     private boolean beginCommands() {
-        refusals.dropRestOfFailedGet();
+        errorReplies.dropRestOfFailedGet();
         boolean isNewStep = step.isOver() && !repeatedReads.isPausing();
         if (isNewStep) {
             step.clear();
-            room.clear();
+            stepMemory.clear();
         }
         if (repeatedGats.areDue()) {
             return repeatedGats.sendAgain();
         }
-        if (!step.canGrow() || !answers.claimForReplies()) {
+        if (!step.canGrow() || !replyMemory.claimForReplies()) {
             return false;
         }
-        if (isNewStep && refusals.refuseIfGivenUp()) {
+        if (isNewStep && errorReplies.refuseIfGivenUp()) {
             return true;
         }
         long nowNanos = services.clock().monotonicNanos();
@@ -152,7 +149,7 @@ final class PipelineExecutor implements ResultHandler {
             return false; // the process was frozen, so the commands are too old
         }
         if (isNewStep && !transaction.isOpen()) {
-            return refusals.refuseIfOverdue(nowNanos)
+            return errorReplies.refuseIfOverdue(nowNanos)
                     || (!step.hasKeyOrder() && beginRun(nowNanos))
                     || growStep(nowNanos);
         }
@@ -187,11 +184,12 @@ final class PipelineExecutor implements ResultHandler {
         if (mustJoin && !(step.admits(next) && join(number, nowNanos))) {
             return false;
         }
-        if (!earlierWrites.admit(number, nowNanos)) {
+        if (!noreplyBarrier.admit(number, nowNanos)) {
             return false;
         }
         return switch (next.type) {
-            case PLAIN -> transaction.isOpen() ? transaction.admit(next) : step.admits(next) && room.claimFor(number);
+            case PLAIN ->
+                transaction.isOpen() ? transaction.admit(next) : step.admits(next) && stepMemory.claimFor(number);
             case LINE -> true;
             case TRANSACTION -> oneShots.admit(next);
             case SOLO -> solo.admit(next);
@@ -237,7 +235,7 @@ final class PipelineExecutor implements ResultHandler {
         long sinceNanos = deadline.sinceNanos(number, nowNanos);
         runs.onSentAlone();
         step.onSent(command, number);
-        room.onSent(command);
+        stepMemory.onSent(command);
         repeatedReads.onSent(command, number);
         if (router.status.isBehind(partition, write, this, nowNanos)) {
             onFailure(write, number, Failure.withoutEffect(write, PartitionStatus.behind(partition)));
@@ -263,7 +261,7 @@ final class PipelineExecutor implements ResultHandler {
 
     @Override
     public boolean hasGivenUp(long number) {
-        return cancellation.hasGivenUp(number);
+        return canceller.hasGivenUp(number);
     }
 
     // ---- 3. Keep the results, which arrive in any order
@@ -272,8 +270,8 @@ final class PipelineExecutor implements ResultHandler {
     public void onResult(boolean write, long number, byte[] results, int from, int to) {
         Command command = arrived(number);
         if (command != null && repeatedGats.accept(command, results, from, to)) {
-            answers.shrinkClaim(command, to - from);
-            answers.keep(command, results, from, to);
+            replyMemory.shrinkClaim(command, to - from);
+            replyMemory.keep(command, results, from, to);
         }
         wakeSession.run();
     }
@@ -282,7 +280,7 @@ final class PipelineExecutor implements ResultHandler {
     public void onRead(long number, long changedAt, long changedBy, long timeMillis, byte[] results, int from, int to) {
         Command read = arrived(number);
         if (read != null && repeatedReads.accept(read, number, changedAt, changedBy, results, from, to)) {
-            answers.keep(read, results, from, to);
+            replyMemory.keep(read, results, from, to);
             repeatedReads.rememberAccesses(read, results, from, to);
         }
         wakeSession.run();
@@ -292,7 +290,7 @@ final class PipelineExecutor implements ResultHandler {
     @Override
     public void onBorrowedRead(
             long number, long changedAt, long changedBy, long timeMillis, byte[] results, int from, int to) {
-        if (queue.has(number) && answers.isWrittenAtOnce(queue.get(number))) {
+        if (queue.has(number) && replyMemory.isWrittenAtOnce(queue.get(number))) {
             Command read = queue.get(number);
             onRead(number, changedAt, changedBy, timeMillis, results, from, to);
             queue.stopBorrowing(read, results); // the client may be slow
@@ -303,7 +301,7 @@ final class PipelineExecutor implements ResultHandler {
 
     @Override
     public void onFailure(boolean write, long number, Failure failure) {
-        refusals.onRouterFailure(arrived(number), number, write, failure);
+        errorReplies.onRouterFailure(arrived(number), number, write, failure);
     }
 
     /** The next get still needs the results behind the step, because their sizes decide how much room it claims. */
@@ -328,7 +326,7 @@ final class PipelineExecutor implements ResultHandler {
         if (command != null && !command.isWrite()) {
             timer.onResult(command); // even if the result is dropped, and the read is repeated later
         }
-        room.onArrived(command, !step.hasInFlight());
+        stepMemory.onArrived(command, !step.hasInFlight());
         return command;
     }
 
@@ -337,7 +335,7 @@ final class PipelineExecutor implements ResultHandler {
     /** Writes the replies that are ready, as long as the client reads them. */
     private void writeReplies() {
         ByteWriter out = services.scratch();
-        while (prepareFirstReply() && answers.claimForReplies()) {
+        while (prepareFirstReply() && replyMemory.claimForReplies()) {
             out.clear();
             do {
                 writeFirst(out);
@@ -375,7 +373,7 @@ final class PipelineExecutor implements ResultHandler {
         Command first = queue.first();
         step.includeFirst();
         transaction.forbidCommitIfError(first);
-        cancellation.giveUpIfLastReply(first);
+        canceller.giveUpIfLastReply(first);
         deadline.onReply(first);
         queue.writeFirstReply(out);
     }

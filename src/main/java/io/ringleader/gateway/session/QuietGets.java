@@ -23,7 +23,7 @@ final class QuietGets {
     private final ClientConnection client;
     private final CommandQueue queue;
     private final Runnable wakeSession;
-    private final SessionTimer alarm;
+    private final SessionAlarm alarm;
 
     /** The first read of the request that waits for its end; {@link #NONE} if no request waits. */
     private long unfinished = NONE;
@@ -41,7 +41,7 @@ final class QuietGets {
         this.client = client;
         this.queue = queue;
         this.wakeSession = wakeSession;
-        alarm = new SessionTimer(services.loop(), wakeSession);
+        alarm = new SessionAlarm(services.loop(), wakeSession);
     }
 
     /** Whether the queue has only a request that waits for its end, so that no reply will make room for its other keys. */

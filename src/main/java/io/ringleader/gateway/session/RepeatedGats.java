@@ -16,11 +16,11 @@ final class RepeatedGats {
     private final ClientServices services;
     private final CommandQueue queue;
     private final CurrentStep step;
-    private final ReplyMemory answers;
-    private final StepMemory room;
+    private final ReplyMemory replyMemory;
+    private final StepMemory stepMemory;
     private final CommandDeadline deadline;
-    private final CommandCanceller cancellation;
-    private final LocalReplies outcomes;
+    private final CommandCanceller canceller;
+    private final LocalReplies localReplies;
     private final Sender sender;
 
     /** Whether a key of the current step may be {@linkplain Command#isOverLimit over the limit}. */
@@ -31,11 +31,11 @@ final class RepeatedGats {
         services = parts.services;
         queue = parts.queue;
         step = parts.step;
-        answers = parts.answers;
-        room = parts.room;
+        replyMemory = parts.replyMemory;
+        stepMemory = parts.stepMemory;
         deadline = parts.deadline;
-        cancellation = parts.cancellation;
-        outcomes = parts.outcomes;
+        canceller = parts.canceller;
+        localReplies = parts.localReplies;
     }
 
     /** Returns true if this is the final result of the write. Otherwise notes that the write must be sent again. */
@@ -74,7 +74,7 @@ final class RepeatedGats {
 
     private void refuse(long number) {
         queue.get(number).limit(ValueLimit.NONE);
-        outcomes.fail(number, true, CommandDeadline.error(true));
+        localReplies.fail(number, true, CommandDeadline.error(true));
     }
 
     boolean areDue() {
@@ -93,12 +93,12 @@ final class RepeatedGats {
             if (write.type != Command.Type.PLAIN || !write.isOverLimit) {
                 continue;
             }
-            write.expect(room.largestResult(write));
-            if (cancellation.hasGivenUp(number) || isBehindFailedKey(number) || deadline.hasPassed(nowNanos)) {
+            write.expect(stepMemory.largestResult(write));
+            if (canceller.hasGivenUp(number) || isBehindFailedKey(number) || deadline.hasPassed(nowNanos)) {
                 refuse(number);
-            } else if (answers.claimForReplies()
+            } else if (replyMemory.claimForReplies()
                     && !services.stops().closeIfStopped(nowNanos)
-                    && room.claimExpected(write, number == queue.head())) {
+                    && stepMemory.claimExpected(write, number == queue.head())) {
                 write.limit(ValueLimit.NONE);
                 sender.send(write, number, nowNanos);
             } else {

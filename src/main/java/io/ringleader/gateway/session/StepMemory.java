@@ -11,8 +11,8 @@ final class StepMemory {
     private final ClientConnection client;
     private final ClientServices services;
     private final CommandQueue queue;
-    private final ReplyMemory answers;
-    private final PipelineOrder together;
+    private final ReplyMemory replyMemory;
+    private final PipelineOrder pipelineOrder;
 
     /** The limit of all writes of this step, which are the keys of one gat; {@link ValueLimit#NONE} if they have none. */
     private int valueLimit = ValueLimit.NONE;
@@ -27,13 +27,13 @@ final class StepMemory {
             ClientConnection client,
             ClientServices services,
             CommandQueue queue,
-            ReplyMemory answers,
-            PipelineOrder together) {
+            ReplyMemory replyMemory,
+            PipelineOrder pipelineOrder) {
         this.client = client;
         this.services = services;
         this.queue = queue;
-        this.answers = answers;
-        this.together = together;
+        this.replyMemory = replyMemory;
+        this.pipelineOrder = pipelineOrder;
     }
 
     /** Begins a new step. */
@@ -63,20 +63,21 @@ final class StepMemory {
         Command next = queue.get(number);
         boolean isFirst = number == queue.head();
         if (next.get != null && next.get.isSentWhole()) {
-            return number > next.get.first || answers.claimForGet(next.get, expectedBytes);
+            return number > next.get.first || replyMemory.claimForGet(next.get, expectedBytes);
         }
         if (next.isWriteWithValue() && services.order() == CommandOrder.KEY) {
             return claimInKeyOrder(next, isFirst);
         }
         valueLimit = isFirst ? limitFor(number) : valueLimit;
         if (valueLimit != ValueLimit.NONE) {
-            return (isFirst || (together.isInGroup(next) && next.group != Command.READS_OF_LOG))
+            return (isFirst || (pipelineOrder.isInGroup(next) && next.group != Command.READS_OF_LOG))
                     && claimLimit(next, valueLimit);
         }
         // A gat behind other writes has no limit. If it would need a batch of its own, it gets a limit in the next
         // step.
-        boolean awaitsLimit =
-                !together.isInGroup(next) && mayHaveLimit(next) && !fitsInBatch(expectedBytes + next.expectedBytes);
+        boolean awaitsLimit = !pipelineOrder.isInGroup(next)
+                && mayHaveLimit(next)
+                && !fitsInBatch(expectedBytes + next.expectedBytes);
         return next.expectedBytes == 0 || (!awaitsLimit && claimExpected(next, isFirst));
     }
 
@@ -103,9 +104,10 @@ final class StepMemory {
         // Most values are much smaller than a gat expects, so the room in the output buffer counts, too. If items may
         // have 1 MiB, 8 gats of a session can be in flight together.
         boolean isWithinOwnLimit = next.isWrite()
-                ? expectedBytes < answers.ownRoomBytes() + services.outputMaxBytes() - client.unreadBytes()
-                : expectedBytes + next.expectedBytes <= answers.ownRoomBytes();
-        return (isFirst || isWithinOwnLimit) && answers.claimFor(next, next.isWrite() ? next.partition : laneOf(next));
+                ? expectedBytes < replyMemory.ownRoomBytes() + services.outputMaxBytes() - client.unreadBytes()
+                : expectedBytes + next.expectedBytes <= replyMemory.ownRoomBytes();
+        return (isFirst || isWithinOwnLimit)
+                && replyMemory.claimFor(next, next.isWrite() ? next.partition : laneOf(next));
     }
 
     /** A repeated read usually ends soon, so it counts for its partition only if the partition is stuck. */
@@ -168,7 +170,7 @@ final class StepMemory {
 
     private boolean claimLimit(Command write, int limit) {
         write.expect(write.length() + limit + Command.OVERHEAD_BYTES);
-        if (!answers.claimFor(write, write.partition)) {
+        if (!replyMemory.claimFor(write, write.partition)) {
             write.expect(largestResult(write)); // the write may begin a later step without a limit
             return false;
         }
@@ -190,8 +192,9 @@ final class StepMemory {
             return true; // it returns no value
         }
         command.expect((int) valueBytes + Command.OVERHEAD_BYTES);
-        boolean isWithinOwnLimit = number == queue.head() ? answers.claimForReplies() : answers.ownRoomBytes() > 0;
-        return isWithinOwnLimit && answers.claimFor(command, Budget.ANY);
+        boolean isWithinOwnLimit =
+                number == queue.head() ? replyMemory.claimForReplies() : replyMemory.ownRoomBytes() > 0;
+        return isWithinOwnLimit && replyMemory.claimFor(command, Budget.ANY);
     }
 
     int largestResult(Command command) {

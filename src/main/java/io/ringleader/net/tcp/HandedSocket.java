@@ -155,8 +155,8 @@ final class HandedSocket implements Runnable, SelectorLoop.Pollable {
     }
 
     /**
-     * Takes back the permit, so that the connection may read from the channel. Returns false if input has left the kernel
-     * and has not been handled yet. {@link #want} gives the permit again.
+     * Forbids the socket loop to read, so that the connection may read from the channel itself. Returns false if it is too late:
+     * the socket loop has read input that the connection has not handled yet. {@link #want} lets the socket loop read again.
      */
     boolean tryWithdrawPermit() {
         if (ahead != null || (isReading && !PERMIT.compareAndSet(this, GIVEN, NONE))) {

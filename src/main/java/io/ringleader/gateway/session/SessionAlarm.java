@@ -3,12 +3,12 @@ package io.ringleader.gateway.session;
 import io.ringleader.loop.Loop;
 
 /** Wakes a session after a delay. A loop cannot cancel its tasks, so an alarm keeps at most one task in the loop. */
-final class SessionTimer {
+final class SessionAlarm {
     private final Loop loop;
     private final Runnable wakeSession;
     private boolean isSet;
 
-    SessionTimer(Loop loop, Runnable wakeSession) {
+    SessionAlarm(Loop loop, Runnable wakeSession) {
         this.loop = loop;
         this.wakeSession = wakeSession;
     }
