@@ -102,12 +102,12 @@ PROJECT_move = MakeMove
 project: MAKER = $(or $(PROJECT_$(PROJECT)),$(error PROJECT must be raft, ringlet or move))
 project: ## Write your own Raft, a database (PROJECT=ringlet) or its moves (PROJECT=move), and let a judge test it (docs/learn.md)
 	@mkdir -p target/exercise
-	@javac -encoding UTF-8 -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/$(MAKER).java
+	@javac -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/$(MAKER).java
 	@java -cp target/exercise io.ringleader.lab.learn.$(MAKER)
 
 handout: build ## Make the folder "handout" for students: all exercises and the three projects, and no solutions
 	@mkdir -p target/exercise
-	@javac -encoding UTF-8 -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/Handout.java
+	@javac -d target/exercise -sourcepath src/lab/java src/lab/java/io/ringleader/lab/learn/Handout.java
 	@java -cp target/exercise io.ringleader.lab.learn.Handout
 
 FROM ?= exercise

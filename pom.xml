@@ -34,6 +34,7 @@
 
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <!-- Later releases of jqwik have other terms of use. -->
     <jqwik.version>1.9.3</jqwik.version>
     <errorprone.version>2.54.0</errorprone.version>
     <archunit.version>1.5.1</archunit.version>

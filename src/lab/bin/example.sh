@@ -10,7 +10,7 @@ if [ "$port" -gt 65530 ]; then
     echo "The port is \"$3\", but must be a number from 1 to 65530. The example uses this port and the next five." >&2
     exit 2
 fi
-javac -cp "$jar" -encoding UTF-8 -d "$directory/classes" src/lab/java/io/ringleader/lab/example/*.java
+javac -cp "$jar" -d "$directory/classes" src/lab/java/io/ringleader/lab/example/*.java
 
 pids=
 trap 'kill $pids 2>/dev/null || true; wait; exit 0' INT TERM

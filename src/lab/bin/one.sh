@@ -32,7 +32,7 @@ compile() {
     done < <(grep -E "^src/($roots)/" $out/stale)
     rm -f "${old[@]}"
     if ((${#sources[@]})); then
-        "${jdk}javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -J-Xms768m --release 25 -encoding UTF-8 -g -parameters -proc:none \
+        "${jdk}javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -J-Xms768m --release 25 -g -parameters -proc:none \
             -XDstringConcat=inline -cp "$classes:$out/classes:$(<$out/libraries)" -d "$classes" "${sources[@]}"
     fi
     sed -i -E "\\#^src/($roots)/#d" $out/stale

@@ -12,7 +12,7 @@ if [ "$port" -gt 65486 ]; then
 fi
 bin=${JAVA_HOME:+$JAVA_HOME/bin/}
 # Without Maven, a change of Ringlet runs within seconds.
-"${bin}javac" -J-XX:TieredStopAtLevel=1 -encoding UTF-8 -sourcepath src/main/java -d "$directory/classes" \
+"${bin}javac" -J-XX:TieredStopAtLevel=1 -sourcepath src/main/java -d "$directory/classes" \
     src/lab/java/io/ringleader/lab/ringlet/*.java
 for id in 1 2 3 4 5; do
     echo "$id 127.0.0.1:$((port + 10 * (id - 1)))"

@@ -67,7 +67,7 @@ class RingletIT {
     static void compile() throws IOException {
         String jar = Processes.JAR.resolveSibling("ringleader-raft.jar").toString();
         String classes = BUILD.directory().toString();
-        List<String> arguments = new ArrayList<>(List.of("-encoding", "UTF-8", "-cp", jar, "-d", classes));
+        List<String> arguments = new ArrayList<>(List.of("-cp", jar, "-d", classes));
         try (Stream<Path> sources = Files.list(Path.of("src/lab/java/io/ringleader/lab/ringlet"))) {
             sources.forEach(source -> arguments.add(source.toString()));
         }

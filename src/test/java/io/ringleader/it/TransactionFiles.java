@@ -65,7 +65,7 @@ enum TransactionFiles {
 
     private static List<String> compile(Path program, Path classes) {
         String libraries = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        List<String> options = new ArrayList<>(List.of("-proc:none", "-encoding", "UTF-8", "-Werror"));
+        List<String> options = new ArrayList<>(List.of("-proc:none", "-Werror"));
         options.addAll(List.of("-cp", libraries, "-d", classes.toString()));
         options.addAll(List.of(FOLDER + "/Transaction.java", program.toString()));
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, options.toArray(String[]::new)))

@@ -57,8 +57,7 @@ final class Handout {
     }
 
     private static void compileSolutions(Path classes) throws IOException {
-        List<String> arguments = new ArrayList<>(
-                List.of("--release", "25", "-proc:none", "-encoding", "UTF-8", "-d", classes.toString()));
+        List<String> arguments = new ArrayList<>(List.of("--release", "25", "-proc:none", "-d", classes.toString()));
         for (Path sources : List.of(
                 ExerciseCopy.MAIN.resolve("io/ringleader/raft"),
                 ExerciseCopy.LAB.resolve(ExerciseCopy.SPECIFICATION))) {

@@ -121,16 +121,7 @@ final class MakeExercise {
             throws IOException, InterruptedException {
         Path draft = copy.resolve(ExerciseCopy.MAIN).resolve(exercise.source());
         Path runs = copy.resolve(ExerciseCopy.TEST).resolve(RUNS.replace('.', '/') + ".java");
-        String[] arguments = {
-            "-proc:none",
-            "-encoding",
-            "UTF-8",
-            "-cp",
-            product,
-            "-d",
-            classes.toString(),
-            draft.toString(),
-            runs.toString()
+        String[] arguments = {"-proc:none", "-cp", product, "-d", classes.toString(), draft.toString(), runs.toString()
         };
         if (ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments) != 0) {
             throw new IllegalStateException(draft + " does not compile. The messages above say why.");

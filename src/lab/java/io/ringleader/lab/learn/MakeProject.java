@@ -65,7 +65,7 @@ final class MakeProject {
             throws IOException {
         run(
                 "javac",
-                List.of("--release", "25", "-proc:none", "-encoding", "UTF-8", "-g", "-parameters"),
+                List.of("--release", "25", "-proc:none", "-g", "-parameters"),
                 List.of("-cp", classes.toString(), "-d", classes.toString()),
                 List.of("-sourcepath", "src/lab/java" + File.pathSeparator + "src/main/java"),
                 List.of("src/lab/java/" + mainClass.replace('.', '/') + ".java"),

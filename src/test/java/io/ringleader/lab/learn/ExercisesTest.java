@@ -292,7 +292,7 @@ class ExercisesTest {
     void exercisesAndTheHandoutAreMadeWithoutLibraries() {
         String programs = "src/lab/java/io/ringleader/lab/learn/";
         List<String> arguments = new ArrayList<>(List.of("-cp", directory.toString(), "-d", directory.toString()));
-        arguments.addAll(List.of("-encoding", "UTF-8", "-sourcepath", "src/lab/java"));
+        arguments.addAll(List.of("-sourcepath", "src/lab/java"));
         arguments.addAll(List.of(programs + "MakeExercise.java", programs + "Handout.java"));
 
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
