@@ -94,7 +94,7 @@ public final class BackupReader {
             if (content.length < length) {
                 throw new EOFException();
             }
-        } catch (EOFException e) {
+        } catch (EOFException _) {
             throw new BackupException("The file ends after " + partitions + " partitions, before its end: it was not"
                     + " written completely, or cut off.");
         }

@@ -20,7 +20,7 @@ public final class Regions {
         }
         long bytes = length + ARRAY_HEADER_BYTES;
         return bytes > REGION_BYTES / 2
-                ? (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES
+                ? Math.ceilDiv(bytes, REGION_BYTES) * REGION_BYTES
                 : REGION_BYTES / (REGION_BYTES / bytes);
     }
 }

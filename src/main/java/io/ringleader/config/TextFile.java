@@ -40,7 +40,7 @@ final class TextFile {
         byte[] bytes;
         try {
             bytes = Files.readAllBytes(file);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw unreadable(file, 0, "There is no such file.", "");
         } catch (IOException e) {
             throw unreadable(file, 0, "The file cannot be read: " + Reason.of(e) + ".", "");

@@ -35,7 +35,7 @@ final class DirectoryLock implements Closeable {
         boolean isLocked = false;
         try {
             isLocked = file.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             // A replica in this process has the lock.
         } catch (IOException e) {
             throw DurableFiles.failure(directory.resolve(name), "locked", e);

@@ -40,7 +40,7 @@ final class Mailbox<T> {
         if (items.isEmpty()) {
             try {
                 wait(millis);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 // A callback of the program has set the flag, which is now cleared.
             }
         }

@@ -170,7 +170,7 @@ public final class Replica implements Closeable {
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         openChanges.add(done);
-        done.whenComplete((nothing, e) -> openChanges.remove(done));
+        done.whenComplete((_, _) -> openChanges.remove(done));
         if (threads.isStopping()) {
             failAtStop(done);
         } else if (!loop.raftThread.offer(() -> loop.voters.change(wanted, done), 0)) {
@@ -232,7 +232,7 @@ public final class Replica implements Closeable {
     @Override
     public void close() {
         threads.stop();
-        stopped.exceptionally(e -> null).join();
+        stopped.exceptionally(_ -> null).join();
     }
 
     private void runRaftThread() {

@@ -51,7 +51,7 @@ final class Threads {
         OWNER.set(this);
         try {
             work.run();
-        } catch (Stopping e) {
+        } catch (Stopping _) {
             // The files are as after a crash, so the next start can read them.
         } catch (Throwable e) {
             firstFailure.compareAndSet(null, e); // before logging, which may fail if the heap is full
@@ -87,7 +87,7 @@ final class Threads {
         while (thread.isAlive()) {
             try {
                 thread.join();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 wasInterrupted = true;
             }
         }

@@ -101,7 +101,7 @@ final class Transport implements Closeable {
                 } else {
                     socket.close();
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 Threads.pause(); // the listener was closed, or the process has no file descriptor at the moment
             }
         }
@@ -130,7 +130,7 @@ final class Transport implements Closeable {
         } catch (RuntimeException e) {
             String from = String.valueOf(socket.getRemoteSocketAddress());
             LOG.log(WARNING, "Replica " + self + " closes the connection from " + from + ". " + e.getMessage());
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The other side has closed the connection, or has died.
         }
     }

@@ -149,7 +149,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                     Thread.sleep(POLL_MILLIS);
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("The start of the cluster was interrupted.");
         }

@@ -30,11 +30,8 @@ final class OwnThreads {
                 throw new UncheckedIOException(e);
             }
         };
-        return CompletableFuture.runAsync(unchecked, work -> {
-            Thread thread = new Thread(group, work, "embedded");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        return CompletableFuture.runAsync(
+                unchecked, Thread.ofPlatform().group(group).daemon().name("embedded")::start);
     }
 
     /** Runs the task on a new thread of the group, and waits for its end. */
@@ -56,7 +53,7 @@ final class OwnThreads {
         while (group.enumerate(next) > 0 && System.nanoTime() - deadlineNanos < 0) {
             try {
                 TimeUnit.NANOSECONDS.timedJoin(next[0], deadlineNanos - System.nanoTime());
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 wasInterrupted = true;
             }
         }

@@ -71,7 +71,7 @@ public final class ThreadLoop implements Loop, AutoCloseable {
         }
         try {
             thread.join();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -25,7 +25,7 @@ final class CheckSnapshots {
             return !Arrays.equals(first, second)
                     && agreeWhileTheClockStandsStill(machines, calls)
                     && stillDifferAfterLoad(machines, first, second);
-        } catch (Exception | AssertionError e) {
+        } catch (Exception | AssertionError _) {
             return false; // another rule reports this mistake
         }
     }

@@ -219,7 +219,7 @@ final class MetaLine {
         try {
             byte[] key = Base64.getDecoder().decode(text);
             return key.length == 0 ? null : key;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return null;
         }
     }

@@ -25,7 +25,7 @@ public final class SlabStats {
         long chunkBytes = items == 0 ? Item.OVERHEAD_BYTES : Math.max(1, bytes / items);
         long chunksPerPage = Math.max(1, PAGE_BYTES / chunkBytes);
         // memcached shows no class without a page, so clients divide by the number of its chunks.
-        long pages = Math.max(1, (items + chunksPerPage - 1) / chunksPerPage);
+        long pages = Math.max(1, Math.ceilDiv(items, chunksPerPage));
         StatsLines lines = new StatsLines(writer);
         lines.stat("1:chunk_size", chunkBytes);
         lines.stat("1:chunks_per_page", chunksPerPage);

@@ -48,7 +48,7 @@ public final class ListenAddress {
         List<InetAddress> addresses;
         try {
             addresses = Arrays.asList(InetAddress.getAllByName(host));
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             addresses = ofInterfaces();
         }
         return !addresses.isEmpty() && addresses.stream().allMatch(Inet6Address.class::isInstance);
@@ -60,7 +60,7 @@ public final class ListenAddress {
                     .flatMap(NetworkInterface::inetAddresses)
                     .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
                     .toList();
-        } catch (SocketException e) {
+        } catch (SocketException _) {
             return List.of(); // the machine has no network
         }
     }
@@ -70,7 +70,7 @@ public final class ListenAddress {
         try {
             ServerSocketChannel.open(StandardProtocolFamily.INET6).close();
             return true;
-        } catch (UnsupportedOperationException e) {
+        } catch (UnsupportedOperationException _) {
             return false;
         }
     }

@@ -76,7 +76,7 @@ final class PreferredLeaders {
         for (int zone = 0; zone < holds.length; zone++) {
             Zones.Share share = zones.shareOfZone(zone);
             int bound = Placement.bound(loadFactor, partitions * share.replicas(), share.nodes() * replicas);
-            zoneLeadershipBounds[zone] = Math.max(bound, (holds[zone] + replicas - 1) / replicas);
+            zoneLeadershipBounds[zone] = Math.max(bound, Math.ceilDiv(holds[zone], replicas));
         }
     }
 

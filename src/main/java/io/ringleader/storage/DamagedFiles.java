@@ -114,7 +114,7 @@ public final class DamagedFiles {
             return isSetAside(name)
                     ? Optional.of(TIME.parse(name.substring(PREFIX.length()), Instant::from))
                     : Optional.empty();
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return Optional.empty();
         }
     }
@@ -210,7 +210,7 @@ public final class DamagedFiles {
     private boolean isClusterDamaged() throws IOException {
         try {
             return disk.exists(ClusterFile.FILE) && ClusterFile.read(disk).isEmpty();
-        } catch (DamagedFileException e) {
+        } catch (DamagedFileException _) {
             return true;
         }
     }

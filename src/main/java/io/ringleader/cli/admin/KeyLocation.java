@@ -54,7 +54,7 @@ record KeyLocation(
         Leaders.Leader leader = replicas.leader();
         return new KeyLocation(
                 KeyText.of(key),
-                inBraces.filter(any -> ring.hasPartitionKeys()),
+                inBraces.filter(_ -> ring.hasPartitionKeys()),
                 partition,
                 ring.partitions(),
                 leader.node(),

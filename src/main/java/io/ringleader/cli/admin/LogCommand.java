@@ -118,7 +118,7 @@ public final class LogCommand extends Subcommand {
     private String commands(byte[] payload) {
         try {
             CommandBatch.validate(payload, 0, payload.length);
-        } catch (MalformedBytesException e) {
+        } catch (MalformedBytesException _) {
             return ": " + payload.length + " bytes";
         }
         int count = CommandBatch.commandCount(payload, 0);

@@ -14,7 +14,7 @@ record RepartitionAdvice(List<NodeReport> nodes) {
         List<NodeReport> others = new ArrayList<>(nodes);
         others.removeAll(RepartitionState.nodesThatMissed(nodes));
         return RepartitionState.unfinished(others)
-                .filter(any ->
+                .filter(_ ->
                         !late.isEmpty() || RepartitionState.nodesBehind(others).isEmpty())
                 .map(target -> "A REPARTITION IS UNFINISHED, so "
                         + (late.isEmpty() ? "clients get errors" : "nodes " + late + " serve nothing")

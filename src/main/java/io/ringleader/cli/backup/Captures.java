@@ -204,7 +204,7 @@ final class Captures {
             try (NodeConnection connection = new NodeConnection(node, login, TIMEOUT_MILLIS)) {
                 connection.ask("backup hold " + by + " 0");
                 return;
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // try the next node
             }
         }
@@ -227,7 +227,7 @@ final class Captures {
         try {
             open(follower, verb);
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // the follower has not applied the hold yet, or is lost
         }
     }

@@ -149,7 +149,7 @@ public final class Restoration {
     private Members.Found find() {
         try {
             return members.find();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             throw interrupted();
         }
     }
@@ -157,7 +157,7 @@ public final class Restoration {
     private List<NodeReport> ask(List<NodeTarget> nodes) {
         try {
             return Patience.FOR_QUORUMS.ask(nodes, members);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             throw interrupted();
         }
     }
@@ -286,7 +286,7 @@ public final class Restoration {
         } catch (IOException e) {
             throw new CommandFailedException(
                     "the restore has stopped after " + counts.stored + " items, " + whyAndWhatNow(e));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             throw interrupted();
         }
     }

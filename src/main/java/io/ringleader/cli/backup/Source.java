@@ -56,7 +56,7 @@ final class Source {
     boolean isQuiet(int millis) {
         try {
             return header == null && connection.isQuiet(millis);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // awaitHeader reports the lost connection
         }
     }

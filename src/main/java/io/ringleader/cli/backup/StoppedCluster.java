@@ -190,7 +190,7 @@ public final class StoppedCluster {
         boolean hasMajority = exists && hasMajority(nodes, partition);
         if (beforeFlush == 0) {
             return Optional.of(new Moment(() -> newest.load(partition, Long.MAX_VALUE), newest, 0, hasMajority))
-                    .filter(any -> exists);
+                    .filter(_ -> exists);
         }
         FlushSearch search = new FlushSearch(partition, beforeFlush, terminal);
         for (StoppedNode node : nodes) {

@@ -21,9 +21,7 @@ public interface Outside extends Clock {
 
         @Override
         public void start(String name, Runnable task) {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            thread.start();
+            Thread.ofPlatform().daemon().name(name).start(task);
         }
 
         @Override

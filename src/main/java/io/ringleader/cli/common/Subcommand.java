@@ -61,7 +61,7 @@ public abstract class Subcommand implements Callable<Integer> {
         String answer;
         try {
             answer = answers.readLine();
-        } catch (IOException e) {
+        } catch (IOException _) {
             answer = null;
         }
         if (answer == null) {

@@ -31,7 +31,7 @@ final class ImportBatches implements Closeable {
     private final Ring ring;
     private final List<ImportWorker> workers = new ArrayList<>();
     private final BlockingQueue<ImportWorker> idle = new LinkedBlockingQueue<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicReference<IOException> failure = new AtomicReference<>();
     private final Map<Integer, Batch> gathered = new HashMap<>();
     private long gatheredBytes;
@@ -53,7 +53,7 @@ final class ImportBatches implements Closeable {
     /** Adds an item to the batch of its partition. If a batch is full, waits for an idle worker. */
     void add(ItemRecord item, long bytes) throws IOException, InterruptedException {
         int partition = ring.partitionOf(item.key(), 0, item.key().length);
-        Batch batch = gathered.computeIfAbsent(partition, empty -> new Batch());
+        Batch batch = gathered.computeIfAbsent(partition, _ -> new Batch());
         batch.items.add(item);
         batch.bytes += bytes;
         gatheredBytes += bytes;
@@ -83,7 +83,7 @@ final class ImportBatches implements Closeable {
                 worker.copy(batch.items);
             } catch (IOException e) {
                 failure.compareAndSet(null, e);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt(); // the command ends
             } finally {
                 idle.add(worker);

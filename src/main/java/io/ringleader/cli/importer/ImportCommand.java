@@ -118,7 +118,7 @@ public final class ImportCommand extends Subcommand {
         }
         try {
             return Optional.of(new NodeTarget(0, from, HostPort.of(from).toDial()));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw wrongArguments(
                     "There is no file " + HostPort.withoutLogin(from) + ", and it is no address like 127.0.0.1:11211.");
         }

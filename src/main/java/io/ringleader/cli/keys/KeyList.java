@@ -61,7 +61,7 @@ final class KeyList implements Iterable<KeyRecord>, Closeable {
     public Iterator<KeyRecord> iterator() {
         try {
             DataInputStream in = new DataInputStream(Spool.read(file));
-            return LongStream.range(0, totals.items()).mapToObj(i -> read(in)).iterator();
+            return LongStream.range(0, totals.items()).mapToObj(_ -> read(in)).iterator();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -107,7 +107,7 @@ public final class KeysCommand extends Subcommand {
         PrintWriter out = out();
         StringBuilder lines = new StringBuilder();
         for (KeyRecord key : keys) {
-            long seconds = Math.max(0, (key.expiresAtMillis() - nowMillis + 999) / 1000);
+            long seconds = Math.max(0, Math.ceilDiv(key.expiresAtMillis() - nowMillis, 1000));
             lines.append(KeyText.of(key.key())).append(" bytes=").append(key.sizeBytes());
             lines.append(" ttl=").append(key.expires() ? seconds : "never").append('\n');
             if (lines.length() > PRINTED_CHARS) {

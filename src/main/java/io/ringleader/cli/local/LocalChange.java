@@ -49,7 +49,7 @@ final class LocalChange {
                     + " of them.");
         } catch (CommandFailedException e) {
             log.say("The cluster stays as it is: " + e.getMessage());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -145,7 +145,7 @@ final class LocalCluster {
             return ClusterFile.read(new FileDisk(node.data()))
                     .filter(file -> file.clusterId() != 0)
                     .isPresent();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return true; // for example, the file is damaged, so there was a cluster
         }
     }

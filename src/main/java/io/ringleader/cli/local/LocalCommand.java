@@ -115,9 +115,7 @@ public final class LocalCommand implements Callable<Integer> {
                 started -> finishStart(cluster, started, proxy)
                         .map(banner -> isQuiet ? banner.quiet(log.directory()) : banner.usual()));
         if (cluster.isChanging()) {
-            Thread change = new Thread(new LocalChange(cluster, supervisor, log)::run, "change");
-            change.setDaemon(true);
-            change.start();
+            Thread.ofPlatform().daemon().name("change").start(new LocalChange(cluster, supervisor, log)::run);
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopAtExit(supervisor, proxy), "stop"));
         return supervisor.run() ? ExitCode.OK : ExitCode.SOFTWARE;
@@ -151,7 +149,7 @@ public final class LocalCommand implements Callable<Integer> {
         }
         try {
             supervisor.awaitFinished();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         System.out.flush();
@@ -172,7 +170,7 @@ public final class LocalCommand implements Callable<Integer> {
         List<NodeReport> reports;
         try {
             reports = NodeTarget.ask(running, NodeTarget.login(cluster.config()), TIMEOUT_MILLIS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

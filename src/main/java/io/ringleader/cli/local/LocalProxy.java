@@ -75,7 +75,7 @@ final class LocalProxy {
         NodeTarget target = new NodeTarget(0, "proxy", new HostPort(HOST, port).toSocketAddress());
         try (NodeConnection proxy = new NodeConnection(target, NodeTarget.login(config), PROBE_MILLIS)) {
             return proxy.ask("version").startsWith("VERSION");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -100,7 +100,7 @@ final class LocalProxy {
         } catch (IOException e) {
             log.say("The proxy cannot start at port " + port + ": " + Reason.of(e) + ". The nodes serve without it.");
             hasFailed = true;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -151,7 +151,7 @@ final class LocalProxy {
         process.toHandle().destroy();
         try {
             thread.join(timing.stopMillis());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         process.toHandle().destroyForcibly();

@@ -106,10 +106,7 @@ final class MergedLog {
 
     /** Runs {@link #copy} on a new thread, and returns the thread. */
     Thread startCopying(int nodeId, Process process) {
-        Thread copier = new Thread(() -> copy(nodeId, process.getInputStream()), fileOf(nodeId));
-        copier.setDaemon(true);
-        copier.start();
-        return copier;
+        return Thread.ofPlatform().daemon().name(fileOf(nodeId)).start(() -> copy(nodeId, process.getInputStream()));
     }
 
     /** Copies the output of a node until the stream ends. If the last line has no line end, adds one. */

@@ -96,7 +96,7 @@ public final class PrepareCommand extends Subcommand {
                 new NodeTarget(1, "", address), Optional.empty(), NodeConnection.LONG_TIMEOUT_MILLIS)) {
             node.ask("set key 0 0 1\r\n1");
             return true;
-        } catch (ConnectException e) {
+        } catch (ConnectException _) {
             return false;
         }
     }

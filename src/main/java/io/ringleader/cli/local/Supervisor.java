@@ -301,7 +301,7 @@ final class Supervisor {
         try (Socket socket = new Socket()) {
             socket.connect(address, CONNECT_TIMEOUT_MILLIS);
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

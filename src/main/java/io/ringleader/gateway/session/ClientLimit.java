@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +45,7 @@ public final class ClientLimit {
     private final int ofBackupsMax;
     private final LogLimiter logLimiter = new LogLimiter(LOG_SECONDS * 1_000_000_000L);
     /** The clients that must still log in, oldest first, with the times at which they connected. */
-    private final Map<OpenSession, Long> anonymous = new LinkedHashMap<>();
+    private final SequencedMap<OpenSession, Long> anonymous = new LinkedHashMap<>();
 
     private final Set<OpenSession> guests = new LinkedHashSet<>();
 
@@ -129,8 +129,7 @@ public final class ClientLimit {
             clients++;
             return true;
         }
-        OpenSession oldest =
-                anonymous.isEmpty() ? null : anonymous.keySet().iterator().next();
+        OpenSession oldest = anonymous.isEmpty() ? null : anonymous.firstEntry().getKey();
         if (oldest == null || nowNanos - anonymous.get(oldest) < loginNanos) {
             return false;
         }

@@ -4,7 +4,7 @@ import io.ringleader.loop.Loop;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 
 /**
@@ -81,7 +81,7 @@ final class UnawaitedWrites {
     private final long keysMax;
 
     /** By the hash of a key, in the order of the writes' numbers. */
-    private final Map<Long, Write> newestByKey = new LinkedHashMap<>();
+    private final SequencedMap<Long, Write> newestByKey = new LinkedHashMap<>();
     /** The newest {@code flush_all}; null if it has ended. */
     private Write flush;
 
@@ -124,7 +124,7 @@ final class UnawaitedWrites {
 
     /** Returns the oldest write that is no flush; null if there is none. */
     Write oldest() {
-        return newestByKey.isEmpty() ? null : newestByKey.values().iterator().next();
+        return newestByKey.isEmpty() ? null : newestByKey.firstEntry().getValue();
     }
 
     /** Returns null unless there is a flush that was read after this time. */

@@ -109,7 +109,7 @@ final class TwoPhaseCommit implements ResultHandler {
         votes = new VoteTally(plan);
         partitions = plan.partitions();
         participants = new Participant[partitions.length];
-        Arrays.setAll(participants, i -> new Participant());
+        Arrays.setAll(participants, _ -> new Participant());
     }
 
     // ---- phase 1: collect the votes

@@ -93,7 +93,7 @@ public final class AddressBook {
         if (!entries.containsKey(logEnd.node())) {
             return false;
         }
-        List<LogEnd> known = logEnds.computeIfAbsent(logEnd.node(), first -> new ArrayList<>());
+        List<LogEnd> known = logEnds.computeIfAbsent(logEnd.node(), _ -> new ArrayList<>());
         boolean isNew = known.stream().noneMatch(each -> each.log() == logEnd.log());
         if (isFromOwner) {
             known.removeIf(each -> each.log() == logEnd.log());
@@ -166,7 +166,7 @@ public final class AddressBook {
      * Returns whether the entry has changed.
      */
     public boolean write(int node, InetSocketAddress address) {
-        List<InetSocketAddress> named = ofRings.computeIfAbsent(node, first -> new ArrayList<>());
+        List<InetSocketAddress> named = ofRings.computeIfAbsent(node, _ -> new ArrayList<>());
         if (!named.contains(address)) {
             if (named.size() == 2) {
                 named.remove(0);

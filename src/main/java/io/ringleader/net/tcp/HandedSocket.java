@@ -236,7 +236,7 @@ final class HandedSocket implements Runnable, SelectorLoop.Pollable {
     private void register() {
         try {
             key = channel.register(socketLoop.loop.selector(), 0, this);
-        } catch (ClosedChannelException e) {
+        } catch (ClosedChannelException _) {
             socketLoop.toHandlers.add(() -> connection.close("its socket was closed"));
         }
     }

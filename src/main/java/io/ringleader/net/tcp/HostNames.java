@@ -40,7 +40,7 @@ final class HostNames {
             return Stream.of(InetAddress.getAllByName(name.getHostString()))
                     .map(host -> new InetSocketAddress(host, name.getPort()))
                     .toList();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return List.of(name);
         }
     }
@@ -63,12 +63,13 @@ final class HostNames {
     }
 
     private void resolveAll(InetSocketAddress address, Consumer<List<InetSocketAddress>> then) {
-        List<Consumer<List<InetSocketAddress>>> callers = waiting.computeIfAbsent(address, first -> new ArrayList<>());
+        List<Consumer<List<InetSocketAddress>>> callers = waiting.computeIfAbsent(address, _ -> new ArrayList<>());
         callers.add(then);
         if (callers.size() == 1) {
-            Thread thread = new Thread(() -> lookUp(address), "resolver of " + address.getHostString());
-            thread.setDaemon(true);
-            thread.start();
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("resolver of " + address.getHostString())
+                    .start(() -> lookUp(address));
         }
     }
 

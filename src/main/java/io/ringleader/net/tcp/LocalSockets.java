@@ -61,7 +61,7 @@ final class LocalSockets {
         BasicFileAttributes attributes;
         try {
             attributes = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return;
         }
         if (!attributes.isOther()) {
@@ -75,7 +75,7 @@ final class LocalSockets {
     private static boolean isAnswered(Path path) {
         try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             return probe.connect(UnixDomainSocketAddress.of(path));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -167,7 +167,7 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         }
         try {
             ended.await();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -209,7 +209,7 @@ public final class SelectorLoop implements Loop, AutoCloseable {
         } else if (waitNanos == TaskQueue.WAIT_FOREVER) {
             selector.select(onReady);
         } else {
-            selector.select(onReady, (waitNanos + 999_999) / 1_000_000); // rounded up, so that no timer is early
+            selector.select(onReady, Math.ceilDiv(waitNanos, 1_000_000)); // rounded up, so that no timer is early
         }
         tasks.endWait();
         Thread.interrupted(); // clears the interrupt flag, with which the selector would never wait again

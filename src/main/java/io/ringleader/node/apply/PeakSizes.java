@@ -30,7 +30,7 @@ final class PeakSizes {
 
     /** Called with the heap that the items of a partition take now. */
     void onSize(int partition, long heapBytes) {
-        Size size = sizes.computeIfAbsent(partition, any -> new Size());
+        Size size = sizes.computeIfAbsent(partition, _ -> new Size());
         presentSum += heapBytes - size.presentBytes;
         peakSum += Math.max(0, heapBytes - size.peakBytes);
         size.presentBytes = heapBytes;

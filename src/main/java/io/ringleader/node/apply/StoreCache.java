@@ -218,7 +218,7 @@ public final class StoreCache {
     // ---- writes that wait for room
 
     private Map<Integer, Waiter> waitersOf(int partition) {
-        return waiters.computeIfAbsent(partition, none -> new TreeMap<>());
+        return waiters.computeIfAbsent(partition, _ -> new TreeMap<>());
     }
 
     /**
@@ -235,7 +235,7 @@ public final class StoreCache {
             return;
         }
         Marks.reached("a write waits for evictions");
-        Waiter waiter = waitersOf(partition).computeIfAbsent(channelId, none -> new Waiter());
+        Waiter waiter = waitersOf(partition).computeIfAbsent(channelId, _ -> new Waiter());
         waiter.release();
         waiter.bytes += lackingBytes;
         waiter.sinceNanos = clock.monotonicNanos();
@@ -253,7 +253,7 @@ public final class StoreCache {
     // ---- uses
 
     private void onRead(int partition, long hash) {
-        uses.computeIfAbsent(partition, none -> new ByteWriter()).putLong(hash);
+        uses.computeIfAbsent(partition, _ -> new ByteWriter()).putLong(hash);
         if (++useCount >= USES_MAX) {
             sendUses();
         }

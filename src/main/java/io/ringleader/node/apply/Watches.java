@@ -92,7 +92,7 @@ public final class Watches {
 
     /** Called before the results of the reads are sent. */
     void add(PartitionStore store, BatchRequest request, List<ServedReads.Watched> reads) {
-        OfPartition partition = partitions.computeIfAbsent(store.partition(), any -> new OfPartition(store));
+        OfPartition partition = partitions.computeIfAbsent(store.partition(), _ -> new OfPartition(store));
         reads.forEach(read -> partition.add(new Watch(request, read)));
         aging.start();
     }
@@ -146,7 +146,7 @@ public final class Watches {
             if (!claim.growIfSpare(claim.bytes() + watch.bytes())) {
                 return;
             }
-            List<Watch> watches = byKey.computeIfAbsent(read.keyHash(), any -> new ArrayList<>(1));
+            List<Watch> watches = byKey.computeIfAbsent(read.keyHash(), _ -> new ArrayList<>(1));
             drop(watches, other -> other.gateway == watch.gateway);
             watches.add(watch);
             long lead = watch.leadOf(watches);

@@ -135,7 +135,7 @@ public final class Healing {
                     .filter(file -> file.clusterId() != 0)
                     .map(file -> Cluster.decode(file.ring()).ring())
                     .orElseGet(config::ringRecord);
-        } catch (DamagedFileException e) {
+        } catch (DamagedFileException _) {
             return config.ringRecord();
         }
     }

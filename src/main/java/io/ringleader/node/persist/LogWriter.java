@@ -232,7 +232,7 @@ public final class LogWriter implements Closeable {
     private List<String> oldDirectories() {
         try {
             return new NextFiles(disk).oldDirectories();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of(); // the next call tries again
         }
     }
@@ -240,7 +240,7 @@ public final class LogWriter implements Closeable {
     private long setAsideMillis() {
         try {
             return damaged.last().map(Instant::toEpochMilli).orElse(0L);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0; // the next call tries again
         }
     }

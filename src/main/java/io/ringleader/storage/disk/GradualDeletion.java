@@ -34,12 +34,13 @@ final class GradualDeletion {
     private static final long IDLE_SECONDS = 1;
 
     /** One thread for all files. It ends when there are no more files. */
-    private static final ExecutorService THREAD =
-            new ThreadPoolExecutor(0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                Thread thread = new Thread(task, "deletion");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private static final ExecutorService THREAD = new ThreadPoolExecutor(
+            0,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().daemon().name("deletion").factory());
 
     /** Makes the deletion of a name durable. */
     interface DirectorySync {
