@@ -280,7 +280,7 @@ final class Connection implements Dialect.Answers {
         if (channel != null) {
             try {
                 channel.close();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // the connection is not used any more
             }
             channel = null;

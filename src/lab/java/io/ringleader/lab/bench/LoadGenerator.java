@@ -159,10 +159,10 @@ public final class LoadGenerator {
             }
             List<Thread> threads = new ArrayList<>();
             for (Worker worker : workers) {
-                Thread thread = new Thread(worker, "bench-" + threads.size());
-                thread.setDaemon(true);
-                thread.start();
-                threads.add(thread);
+                threads.add(Thread.ofPlatform()
+                        .daemon()
+                        .name("bench-" + threads.size())
+                        .start(worker));
             }
             toldNanos = startNanos;
             watch(threads, startNanos);
@@ -317,7 +317,7 @@ public final class LoadGenerator {
             for (Selector selector : selectors) {
                 try {
                     selector.close();
-                } catch (IOException e) {
+                } catch (IOException _) {
                     // no thread uses it any more
                 }
             }

@@ -44,7 +44,7 @@ public final class ServerCpu {
             try {
                 ProcessTimes times = ProcessTimes.parse(Files.readString(Path.of("/proc/" + pid + "/stat")));
                 sum += times.user() + times.system();
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException _) {
                 throw new CommandFailedException("the processor time of process " + pid
                         + " cannot be read. Does it run, on this machine, and is this Linux?");
             }

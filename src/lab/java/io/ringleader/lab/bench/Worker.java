@@ -51,8 +51,7 @@ final class Worker implements Runnable {
 
     @Override
     public void run() {
-        Thread timer = new Thread(this::wakeWhenDue, "bench-timer");
-        timer.setDaemon(true);
+        Thread timer = Thread.ofPlatform().daemon().name("bench-timer").unstarted(this::wakeWhenDue);
         try {
             if (hasTimer) {
                 timer.start();

@@ -141,7 +141,7 @@ public final class Children {
                 }
             }
             return process.isAlive();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // the process or a thread has just ended
         }
     }

@@ -38,7 +38,7 @@ public final class ClusterSetup {
     /** Adds a text or an address to the last node. */
     public ClusterSetup and(String key, Object value) {
         Object text = value instanceof InetSocketAddress address ? text(address) : value;
-        nodes.get(nodes.size() - 1).put(key, "\"" + text + "\"");
+        nodes.getLast().put(key, "\"" + text + "\"");
         return this;
     }
 

@@ -97,7 +97,7 @@ public final class Relays implements AutoCloseable {
             Socket far = new Socket(to.getAddress(), to.getPort());
             pass(near, far, toServers);
             pass(far, near, toCallers);
-        } catch (IOException e) {
+        } catch (IOException _) {
             near.close(); // the node does not run
         }
     }
@@ -138,22 +138,18 @@ public final class Relays implements AutoCloseable {
     }
 
     private static void inBackground(Work work) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        work.run();
-                    } catch (IOException | InterruptedException e) {
-                        // a socket was closed, which ends this work
-                    }
-                },
-                "delayed-link");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("delayed-link").start(() -> {
+            try {
+                work.run();
+            } catch (IOException | InterruptedException _) {
+                // a socket was closed, which ends this work
+            }
+        });
     }
 
     /** Refuses connections to the address that was added last, as the host of a dead process does. */
     public void refuseLast() throws IOException {
-        listeners.get(listeners.size() - 1).close();
+        listeners.getLast().close();
     }
 
     /** Accepts no more connections. Open connections end when their servers end. */

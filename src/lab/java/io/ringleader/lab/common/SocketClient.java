@@ -98,7 +98,7 @@ public final class SocketClient implements Closeable {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         try {
             in.transferTo(all);
-        } catch (java.net.SocketException e) {
+        } catch (java.net.SocketException _) {
             return text(all);
         }
         return text(all);

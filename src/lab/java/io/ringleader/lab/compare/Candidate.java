@@ -299,7 +299,7 @@ abstract class Candidate {
                 if (condition.holds()) {
                     return;
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // the server does not listen yet
             }
             if (System.nanoTime() - begun > READY_NANOS) {
@@ -335,9 +335,9 @@ abstract class Candidate {
             String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             process.waitFor();
             return text.strip();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return null;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return null;
         }

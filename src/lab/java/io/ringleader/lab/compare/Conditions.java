@@ -91,7 +91,7 @@ final class Conditions {
 
     private void add(Candidate system, Row row, double percent) {
         bySystem.computeIfAbsent(system.name, name -> new HashMap<>())
-                .computeIfAbsent(row, same -> new DoubleSummaryStatistics())
+                .computeIfAbsent(row, _ -> new DoubleSummaryStatistics())
                 .accept(percent);
     }
 

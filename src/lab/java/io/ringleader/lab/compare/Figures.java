@@ -93,7 +93,7 @@ final class Figures {
         String median = format.apply(median(sorted));
         return sorted.size() == 1
                 ? median
-                : median + " (" + format.apply(sorted.get(0)) + "–" + format.apply(sorted.get(sorted.size() - 1)) + ")";
+                : median + " (" + format.apply(sorted.getFirst()) + "–" + format.apply(sorted.getLast()) + ")";
     }
 
     /** The number with three significant digits, and with separators between thousands. */

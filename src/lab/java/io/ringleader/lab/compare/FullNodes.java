@@ -111,7 +111,7 @@ final class FullNodes implements Callable<Integer> {
                             }
                         } catch (IOException e) {
                             throw new UncheckedIOException(e);
-                        } catch (InterruptedException e) {
+                        } catch (InterruptedException _) {
                             Thread.currentThread().interrupt();
                         }
                     }

@@ -49,7 +49,7 @@ record Page(
                     .map(candidate -> candidate.name)
                     .filter(system -> figures.has(row, system))
                     .toList();
-            tables.computeIfAbsent(systems, same -> new ArrayList<>()).add(row);
+            tables.computeIfAbsent(systems, _ -> new ArrayList<>()).add(row);
         }
         StringBuilder details = new StringBuilder();
         tables.forEach((systems, rows) -> {
@@ -84,7 +84,7 @@ record Page(
         return candidates.stream()
                 .map(Candidate::commands)
                 .filter(started -> !started.isEmpty())
-                .map(started -> started.get(started.size() - 1).replaceAll("--node \\d+$", "--node N"))
+                .map(started -> started.getLast().replaceAll("--node \\d+$", "--node N"))
                 .distinct()
                 .map(started -> "    " + started + "\n")
                 .collect(Collectors.joining("", "The last process of each system:\n\n", "\n"));
@@ -183,7 +183,7 @@ record Page(
                     .filter(line -> line.startsWith(start))
                     .findFirst()
                     .orElse("");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "";
         }
     }

@@ -137,7 +137,7 @@ final class Production {
             cache.storeAllKeys(setup.system);
         }
         BenchResult result = turns.measure(setup.system, () -> cache.run(setup.system, seconds, round));
-        setup.results.computeIfAbsent(cache, same -> new ArrayList<>()).add(result);
+        setup.results.computeIfAbsent(cache, _ -> new ArrayList<>()).add(result);
         Rounds.say(setup.name() + ", cache " + cache.number() + ": " + describe(result));
     }
 

@@ -39,16 +39,14 @@ final class SnapshotWatch implements LoadGenerator.Observer, AutoCloseable {
     /** @param directory the directory with the data of all nodes */
     SnapshotWatch(Path directory) {
         this.directory = directory;
-        Thread thread = new Thread(this::watch, "snapshot-watch");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("snapshot-watch").start(this::watch);
     }
 
     private void watch() {
         while (!closed) {
             try {
                 look();
-            } catch (IOException | DirectoryIteratorException e) {
+            } catch (IOException | DirectoryIteratorException _) {
                 // a directory was created or deleted meanwhile, and the next check follows soon
             }
             LockSupport.parkNanos(LOOK_NANOS);

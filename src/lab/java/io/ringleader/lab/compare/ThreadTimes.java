@@ -75,7 +75,7 @@ final class ThreadTimes implements LoadGenerator.Observer {
                     String[] fields =
                             Files.readString(path.resolve("schedstat")).strip().split(" ", -1);
                     samples.put(path, new Sample(name, Long.parseLong(fields[0]), Long.parseLong(fields[2])));
-                } catch (IOException e) {
+                } catch (IOException _) {
                     // the thread has just ended
                 }
             }

@@ -34,10 +34,10 @@ public final class CounterServer {
         Created created = Created.voter(Long.parseLong(arguments[0]), addresses.keySet());
         try (ServerSocket clients = new ServerSocket(Integer.parseInt(arguments[2]), 0, host);
                 Replica replica = Replica.start(Path.of(arguments[1]), created, addresses::get, new Counter())) {
-            replica.stopped().whenComplete((nothing, failure) -> System.exit(failure == null ? 0 : 1));
+            replica.stopped().whenComplete((_, failure) -> System.exit(failure == null ? 0 : 1));
             while (true) {
                 Socket client = clients.accept();
-                new Thread(() -> serve(client, replica)).start();
+                Thread.startVirtualThread(() -> serve(client, replica));
             }
         }
     }
@@ -48,7 +48,7 @@ public final class CounterServer {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 client.getOutputStream().write((answer(line, replica) + "\n").getBytes(UTF_8));
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // the client has gone
         }
     }

@@ -74,7 +74,7 @@ public record Level(Mutant mutant, Map<String, String> texts, List<String> begin
             } else if (steps.isEmpty()) {
                 throw new IllegalStateException(LIST + ": a solution begins without a comment: " + line);
             } else {
-                steps.get(steps.size() - 1).commands().add(line);
+                steps.getLast().commands().add(line);
             }
         }
         return steps;

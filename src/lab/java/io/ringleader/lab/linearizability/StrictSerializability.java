@@ -46,7 +46,7 @@ public final class StrictSerializability {
             before.add(new ArrayList<>());
             for (Map.Entry<String, Integer> append :
                     transactions.get(i).appends().entrySet()) {
-                writers.computeIfAbsent(append.getKey(), any -> new HashMap<>()).put(append.getValue(), i);
+                writers.computeIfAbsent(append.getKey(), _ -> new HashMap<>()).put(append.getValue(), i);
             }
         }
         Optional<String> wrong = orderLists();

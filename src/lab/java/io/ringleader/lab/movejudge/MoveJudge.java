@@ -53,7 +53,7 @@ public final class MoveJudge {
                     .asSubclass(MoveParts.class)
                     .getConstructor()
                     .newInstance();
-        } catch (ReflectiveOperationException | ClassCastException e) {
+        } catch (ReflectiveOperationException | ClassCastException _) {
             throw new Mistake("The file JudgedMoves.java is missing or changed. Restore the folder \"given\".");
         }
     }

@@ -62,7 +62,7 @@ public final class NamedTests {
                     .filter(method -> method.getName().equals(names[1]))
                     .filter(method -> AnnotationSupport.isAnnotated(method, Testable.class))
                     .findFirst();
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return Optional.empty();
         }
     }

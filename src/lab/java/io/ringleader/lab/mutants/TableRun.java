@@ -173,7 +173,7 @@ final class TableRun {
             isSpoiled = e.getCause() instanceof OutOfMemoryError;
             // Otherwise the test was skipped, and has noticed nothing.
             return isSpoiled ? NEVER_ENDS : PASSES;
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             isSpoiled = true;
             return NEVER_ENDS;
         }

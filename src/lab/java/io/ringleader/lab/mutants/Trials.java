@@ -119,7 +119,7 @@ final class Trials implements Callable<Integer> {
             List<Verdict> verdicts = new ArrayList<>();
             for (Future<Verdict> future : futures) {
                 verdicts.add(future.get());
-                System.out.println(verdicts.get(verdicts.size() - 1).row());
+                System.out.println(verdicts.getLast().row());
             }
             return verdicts;
         } finally {

@@ -101,7 +101,7 @@ public final class Weaver {
             Edit edit = change.edit();
             SourceMethod method = methodAround(edit, original, edit.position(original));
             String unchanged = original.substring(method.bodyStart(), method.bodyEnd());
-            bodies.computeIfAbsent(method, first -> new LinkedHashMap<>())
+            bodies.computeIfAbsent(method, _ -> new LinkedHashMap<>())
                     .compute(change.condition(), (condition, body) -> edit.apply(body == null ? unchanged : body));
         }
         StringBuilder woven = new StringBuilder();

@@ -29,7 +29,7 @@ public final class Solution {
             var constructor = loader.loadClass("Node").asSubclass(Rules.class).getDeclaredConstructor(Server.class);
             constructor.setAccessible(true);
             return new Solution(constructor);
-        } catch (ReflectiveOperationException | ClassCastException e) {
+        } catch (ReflectiveOperationException | ClassCastException _) {
             throw new Mistake(
                     "The class Node must be in no package, implement Rules, and have a constructor Node(Server).");
         }

@@ -32,9 +32,7 @@ public final class Watchdog {
     public static <T> T run(Callable<T> run, Duration limit, Function<String, T> onEndless)
             throws InterruptedException {
         FutureTask<T> task = new FutureTask<>(run);
-        Thread thread = new Thread(task, "run");
-        thread.setDaemon(true);
-        thread.start();
+        Thread thread = Thread.ofPlatform().daemon().name("run").start(task);
         long sleptNanos = 0;
         while (true) {
             try {
@@ -45,7 +43,7 @@ public final class Watchdog {
                             "Your code has used all memory. Look for an endless loop that fills a collection.");
                 }
                 throw new IllegalStateException("The judge has a bug.", e.getCause());
-            } catch (TimeoutException e) {
+            } catch (TimeoutException _) {
                 sleptNanos += thread.getState() == Thread.State.RUNNABLE ? 0 : POLL_NANOS;
                 long usedNanos =
                         sleptNanos + ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId());

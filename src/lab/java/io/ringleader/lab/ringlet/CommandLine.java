@@ -20,9 +20,9 @@ final class CommandLine {
         words = new ArrayList<>(List.of(trimmed.split(" +")));
         name = words.get(0);
         boolean endsWithKey = name.matches("gets?|where") || (name.equals("delete") && words.size() == 2);
-        noreply = !endsWithKey && words.get(words.size() - 1).equals("noreply");
+        noreply = !endsWithKey && words.getLast().equals("noreply");
         if (noreply) {
-            words.remove(words.size() - 1);
+            words.removeLast();
         }
     }
 

@@ -47,7 +47,7 @@ final class Connection {
             if (channel.isOpen()) {
                 selectionKey.interestOps(awaitedEvent());
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             close(); // the client has gone
         }
     }
@@ -116,7 +116,7 @@ final class Connection {
     private void close() {
         try {
             channel.close();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The socket is released even so.
         }
     }

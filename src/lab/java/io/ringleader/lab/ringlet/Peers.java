@@ -27,7 +27,7 @@ final class Peers {
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final Executor threads = Executors.newCachedThreadPool();
+    private final Executor threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Replicas replicas;
 
     Peers(Node self, Replicas replicas) throws IOException {
@@ -68,7 +68,7 @@ final class Peers {
         try (exchange) {
             exchange.sendResponseHeaders(failure == null ? HTTP_OK : HTTP_UNAVAILABLE, body.length);
             exchange.getResponseBody().write(body);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The sender has died, or has turned to another replica.
         }
     }

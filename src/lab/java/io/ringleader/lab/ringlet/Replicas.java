@@ -42,7 +42,7 @@ final class Replicas {
         for (int partition = 0; partition < Ring.PARTITIONS; partition++) {
             if (ring.nodesOf(partition).contains(self)) {
                 Replica replica = start(ring, self, partition, directory.resolve("partition-" + partition));
-                replica.stopped().whenComplete((nothing, failure) -> onFailure.accept(failure));
+                replica.stopped().whenComplete((_, failure) -> onFailure.accept(failure));
                 byPartition.put(partition, replica);
             }
         }

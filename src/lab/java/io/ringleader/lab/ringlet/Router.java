@@ -81,7 +81,7 @@ final class Router {
     }
 
     private Queue<WriteId> idleSessionsOf(int partition) {
-        return idleSessions.computeIfAbsent(partition, absent -> new ConcurrentLinkedQueue<>());
+        return idleSessions.computeIfAbsent(partition, _ -> new ConcurrentLinkedQueue<>());
     }
 
     private CompletableFuture<String> deliver(Request request) {

@@ -6,6 +6,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 
 /**
@@ -19,7 +20,7 @@ final class Sessions {
     private record LastWrite(long sequence, String reply) {}
 
     /** In the order of their last writes. Only the log decides this order, so all replicas evict the same session. */
-    private final Map<Long, LastWrite> table = new LinkedHashMap<>();
+    private final SequencedMap<Long, LastWrite> table = new LinkedHashMap<>();
 
     private final int capacity;
 
@@ -31,7 +32,7 @@ final class Sessions {
     String open(long logIndex) {
         table.put(logIndex, new LastWrite(0, ""));
         if (table.size() > capacity) {
-            table.remove(table.keySet().iterator().next());
+            table.pollFirstEntry();
         }
         return Long.toString(logIndex);
     }

@@ -57,7 +57,7 @@ final class Store {
             String padding = " ".repeat(Math.max(0, old.value().length() - sum.length()));
             items.put(command.key(), new Item(old.flags(), version, sum + padding));
             return sum;
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return "CLIENT_ERROR cannot increment or decrement non-numeric value";
         }
     }

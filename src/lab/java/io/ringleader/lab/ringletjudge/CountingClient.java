@@ -33,7 +33,7 @@ final class CountingClient implements Runnable {
                     increment(running.get(turn % running.size()));
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             // The run has ended.
         }
     }
@@ -43,7 +43,7 @@ final class CountingClient implements Runnable {
         try (SocketClient socket = new SocketClient(nodes.address(node), Nodes.PATIENCE)) {
             isSent = true;
             onReply(socket.command("incr " + key + " 1"));
-        } catch (IOException e) {
+        } catch (IOException _) {
             onReply(isSent ? RouterPromises.UNKNOWN : "SERVER_ERROR");
         }
     }

@@ -137,7 +137,7 @@ final class ExpiryRun {
         } else if (reply.equals("DELETED")) {
             lives.remove(key);
         } else if (verb == Verb.INCR) {
-            lives.computeIfPresent(key, (same, life) -> new Life(life.fromSecond(), life.seconds(), true));
+            lives.computeIfPresent(key, (_, life) -> new Life(life.fromSecond(), life.seconds(), true));
         }
         checkItems();
     }

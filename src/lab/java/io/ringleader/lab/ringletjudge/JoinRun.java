@@ -80,10 +80,10 @@ final class JoinRun {
             clients.add(new CountingClient(nodes, partition, key));
         }
         for (CountingClient client : clients) {
-            Thread thread = new Thread(client, "client-" + client.partition);
-            thread.setDaemon(true);
-            thread.start();
-            threads.add(thread);
+            threads.add(Thread.ofPlatform()
+                    .daemon()
+                    .name("client-" + client.partition)
+                    .start(client));
         }
         awaitWrites("at the first start");
     }

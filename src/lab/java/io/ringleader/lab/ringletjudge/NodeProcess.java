@@ -9,9 +9,7 @@ public final class NodeProcess {
     private NodeProcess() {}
 
     public static void main(String[] arguments) throws Throwable {
-        Thread watcher = new Thread(NodeProcess::haltAtEndOfInput, "judge");
-        watcher.setDaemon(true);
-        watcher.start();
+        Thread.ofPlatform().daemon().name("judge").start(NodeProcess::haltAtEndOfInput);
         try {
             Class.forName("Ringlet").getMethod("main", String[].class).invoke(null, (Object) arguments);
         } catch (InvocationTargetException e) {
@@ -23,7 +21,7 @@ public final class NodeProcess {
     private static void haltAtEndOfInput() {
         try {
             System.in.transferTo(OutputStream.nullOutputStream());
-        } catch (IOException e) {
+        } catch (IOException _) {
             // A broken pipe also means that the judge has ended.
         }
         Runtime.getRuntime().halt(0);

@@ -72,7 +72,7 @@ final class Nodes implements AutoCloseable {
         return IntStream.range(firstPort, firstPort + PORTS).allMatch(port -> {
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName(HOST))) {
                 return socket.isBound();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return false;
             }
         });
@@ -179,7 +179,7 @@ final class Nodes implements AutoCloseable {
     private static boolean listens(int port) {
         try (Socket socket = new Socket(HOST, port)) {
             return socket.isConnected();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -47,7 +47,7 @@ public final class RingletJudge {
                     .asSubclass(Parts.class)
                     .getConstructor()
                     .newInstance();
-        } catch (ReflectiveOperationException | ClassCastException e) {
+        } catch (ReflectiveOperationException | ClassCastException _) {
             throw new Mistake("The file JudgedParts.java is missing or changed. Restore the folder " + given + ".");
         }
     }

@@ -40,7 +40,7 @@ final class Story {
 
     /** Adds a remark to the last line, such as the reply to its command. */
     synchronized void add(String remark) {
-        lines.set(lines.size() - 1, lines.get(lines.size() - 1) + remark);
+        lines.set(lines.size() - 1, lines.getLast() + remark);
     }
 
     /** Returns the indented lines, each after a line end. A long story loses its middle. */

@@ -101,8 +101,7 @@ public enum DiskFault {
         List<String> segments =
                 disk.paths().stream().filter(DiskFault::isSegment).toList();
         List<String> targets = disk.paths().stream()
-                .filter(path ->
-                        isSnapshot(path) || (isSegment(path) && !path.equals(segments.get(segments.size() - 1))))
+                .filter(path -> isSnapshot(path) || (isSegment(path) && !path.equals(segments.getLast())))
                 .toList();
         if (targets.isEmpty()) {
             return false;

@@ -43,7 +43,7 @@ public final class DrawnSizes implements Marks.Simulator {
 
     @Override
     public int size(String name, int least, int usual) {
-        return sizes.computeIfAbsent(name, first -> {
+        return sizes.computeIfAbsent(name, _ -> {
             // Each size has its own random numbers, so a new size in the product does not change the other sizes.
             Random random = Draws.randomOf(seed + ((long) name.hashCode() << Integer.SIZE));
             int small = Math.max(least, Draws.nearBoundary(random, Math.min(usual, least * pick(random, 2, 8, 64))));

@@ -34,10 +34,10 @@ final class KeyFinder {
     }
 
     String keyOf(int partition, int number) {
-        List<String> found = keysOf.computeIfAbsent(partition, first -> new ArrayList<>());
+        List<String> found = keysOf.computeIfAbsent(partition, _ -> new ArrayList<>());
         while (found.size() <= number) {
             String key = prefix + tag(count++);
-            keysOf.computeIfAbsent(partitionOf(key), first -> new ArrayList<>()).add(key);
+            keysOf.computeIfAbsent(partitionOf(key), _ -> new ArrayList<>()).add(key);
         }
         return found.get(number);
     }

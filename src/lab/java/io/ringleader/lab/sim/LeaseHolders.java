@@ -26,7 +26,7 @@ final class LeaseHolders {
     private final Map<Integer, Group> groups = new HashMap<>();
 
     StepObserver of(Machine machine, int partition) {
-        Group group = groups.computeIfAbsent(partition, any -> new Group());
+        Group group = groups.computeIfAbsent(partition, _ -> new Group());
         return new StepObserver() {
             @Override
             public void started(Raft raft, Effects pending) {

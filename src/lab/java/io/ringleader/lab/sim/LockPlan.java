@@ -40,7 +40,7 @@ record LockPlan(
 
     /** A contest allows no error, so a gateway needs room for all rivals. A rival may send two copies of a transaction. */
     Map<String, Integer> neededSizes() {
-        return rivals.filter(any -> hasContest)
+        return rivals.filter(_ -> hasContest)
                 .map(habits -> habits.clients() + habits.guests().size())
                 .map(all -> Map.of("transactions that are unfinished", 2 * all, "transactions that are open", all))
                 .orElse(Map.of());

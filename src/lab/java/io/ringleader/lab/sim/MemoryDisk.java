@@ -316,7 +316,7 @@ public final class MemoryDisk implements Disk {
         requirePower();
         SectorFile content = tree.file(path);
         if (content == null) {
-            return Optional.of(new Stamp(path, 0, 0)).filter(any -> tree.hasDirectory(path));
+            return Optional.of(new Stamp(path, 0, 0)).filter(_ -> tree.hasDirectory(path));
         }
         content.inode = content.inode == 0 ? ++inodes : content.inode;
         return Optional.of(new Stamp(content.inode, content.size(), content.inode));

@@ -153,7 +153,7 @@ public final class RetainedHeap {
 
     private static long arrayBytes(long contentBytes) {
         long size = HEADER_BYTES + contentBytes;
-        return size <= REGION_BYTES / 2 ? size : (size + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
+        return size <= REGION_BYTES / 2 ? size : Math.ceilDiv(size, REGION_BYTES) * REGION_BYTES;
     }
 
     private static Object read(Field field, Object object) {

@@ -98,7 +98,7 @@ final class SectorFile {
     }
 
     void cut(long newSize) {
-        long firstGone = (newSize + SECTOR_BYTES - 1) / SECTOR_BYTES;
+        long firstGone = Math.ceilDiv(newSize, SECTOR_BYTES);
         for (long sector : List.copyOf(current.keySet())) {
             if (sector >= firstGone) {
                 putSector(sector, ZERO_SECTOR.clone());
@@ -331,6 +331,6 @@ final class SectorFile {
             return;
         }
         current.put(sector, bytes);
-        unsynced.computeIfAbsent(sector, first -> new ArrayList<>()).add(bytes);
+        unsynced.computeIfAbsent(sector, _ -> new ArrayList<>()).add(bytes);
     }
 }

@@ -46,7 +46,7 @@ final class VirtualLinks {
     Watcher watcher = (from, to, state, untilNanos) -> {};
 
     Link of(String from, String to) {
-        return links.computeIfAbsent(from, first -> new LinkedHashMap<>()).computeIfAbsent(to, first -> new Link());
+        return links.computeIfAbsent(from, _ -> new LinkedHashMap<>()).computeIfAbsent(to, _ -> new Link());
     }
 
     void setCut(String from, String to, boolean isCut) {

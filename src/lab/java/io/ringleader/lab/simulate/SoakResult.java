@@ -37,7 +37,7 @@ final class SoakResult {
             slowSeeds++;
         }
         for (SimulationFailure failure : failures) {
-            byCheck.computeIfAbsent(new Check(failure.kind(), failure.check()), first -> new ArrayList<>())
+            byCheck.computeIfAbsent(new Check(failure.kind(), failure.check()), _ -> new ArrayList<>())
                     .add(seed);
         }
     }

@@ -36,7 +36,7 @@ record Contents(Map<String, String> undecided, Map<String, String> decided, Map<
         if (stores.stream().allMatch(store -> store.lockedKeys() == 0)) {
             return new Contents(undecided, undecided, undecided);
         }
-        stores.forEach(store -> end(store, Op.COMMIT, any -> true));
+        stores.forEach(store -> end(store, Op.COMMIT, _ -> true));
         return new Contents(undecided, decided(withoutTorn(load.get())), itemsOf(stores));
     }
 

@@ -43,13 +43,13 @@ public final class FlushUndo implements NodeObserver {
 
     @Override
     public StepObserver of(int node, int partition) {
-        Log log = logs.computeIfAbsent(partition, first -> new Log());
+        Log log = logs.computeIfAbsent(partition, _ -> new Log());
         return new StepObserver() {
             @Override
             public void effectsTaken(Raft raft, Effects effects) {
                 for (Durable durable : effects.durables()) {
                     if (durable instanceof Entry entry && entry.index() > log.committed.size()) {
-                        log.uncommitted.computeIfAbsent(placeOf(entry), first -> commandsOf(entry));
+                        log.uncommitted.computeIfAbsent(placeOf(entry), _ -> commandsOf(entry));
                     }
                 }
                 while (log.committed.size() < raft.commitIndex()) {

@@ -235,7 +235,7 @@ public final class Mistakes {
     }
 
     private ClusterConfig lastFile() {
-        return files.get(files.size() - 1);
+        return files.getLast();
     }
 
     /** A rolling restart spreads a file that keeps the wrong keys. In its middle, an operator applies the good file again. */

@@ -117,10 +117,10 @@ final class Witnesses {
             String undecided = expected.undecided().get(key);
             if (unanswered.contains(decided)
                     && !decided.equals(undecided)
-                    && isWithdrawn.computeIfAbsent(decided, first -> !decided.equals(found))) {
-                items.compute(key, (same, value) -> undecided);
+                    && isWithdrawn.computeIfAbsent(decided, _ -> !decided.equals(found))) {
+                items.compute(key, (_, value) -> undecided);
             } else if (Objects.equals(found, expected.committed().get(key))) {
-                items.compute(key, (same, value) -> found);
+                items.compute(key, (_, value) -> found);
             }
             if (!Objects.equals(found, items.get(key))) {
                 throw cluster.failure(check + ": " + key + " of partition " + cluster.partitionOf(key) + " is " + found

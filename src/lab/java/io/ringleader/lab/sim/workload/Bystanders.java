@@ -129,6 +129,6 @@ public final class Bystanders extends PausingClients<SimCluster> {
 
     private static void sendAll(TextClient client, List<String> commands, Runnable then) {
         commands.subList(0, commands.size() - 1).forEach(command -> client.send(command, answer -> {}));
-        client.send(commands.get(commands.size() - 1), answer -> then.run());
+        client.send(commands.getLast(), answer -> then.run());
     }
 }

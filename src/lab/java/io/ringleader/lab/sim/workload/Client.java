@@ -89,13 +89,13 @@ final class Client implements Conversation.Listener {
             if (next == null) {
                 continue;
             }
-            boolean wasQuiet = !burst.isEmpty() && burst.get(burst.size() - 1).quiet();
+            boolean wasQuiet = !burst.isEmpty() && burst.getLast().quiet();
             if (wasQuiet && !next.quiet()) {
                 burst.add(workload.nothing(dialect));
             }
             burst.add(next);
         }
-        if (!burst.isEmpty() && burst.get(burst.size() - 1).quiet()) {
+        if (!burst.isEmpty() && burst.getLast().quiet()) {
             burst.add(workload.nothing(dialect));
         }
         return burst;

@@ -170,8 +170,7 @@ public final class Crowd extends PausingClients<SimCluster> {
         while (keys.size() < count && refusals[0] < cluster.config().partitions()) {
             for (long bytes = 0; bytes < 32 << 10 && keys.size() < count; bytes += itemBytes) {
                 keys.add(prefix + keys.size());
-                client.send(
-                        set(keys.get(keys.size() - 1), 0), answer -> refusals[0] += answer.equals("STORED") ? 0 : 1);
+                client.send(set(keys.getLast(), 0), answer -> refusals[0] += answer.equals("STORED") ? 0 : 1);
             }
             cluster.runUntil(() -> client.waiting() == 0, Hit.FOREVER, "the items of a crowd are stored");
         }

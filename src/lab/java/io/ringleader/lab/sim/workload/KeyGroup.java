@@ -72,8 +72,8 @@ final class KeyGroup {
         if (wasDone) {
             done = transactions.size();
         } else {
-            needed.remove(needed.size() - 1);
-            transactions.remove(transactions.size() - 1);
+            needed.removeLast();
+            transactions.removeLast();
         }
     }
 

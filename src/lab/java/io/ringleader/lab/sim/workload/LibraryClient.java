@@ -129,8 +129,7 @@ final class LibraryClient {
         TextClient used = connection;
         for (Call call : pipeline) {
             for (String command : call.commands()) {
-                boolean isLast =
-                        command.equals(call.commands().get(call.commands().size() - 1));
+                boolean isLast = command.equals(call.commands().getLast());
                 if (call.answer() == null) {
                     used.sendOnly(command + "\r\n");
                 } else {

@@ -72,7 +72,7 @@ final class Lifetimes extends PausingClients<SimCluster> {
             undrawn.addAll(TimedWrite.all());
             Collections.shuffle(undrawn, random);
         }
-        return undrawn.remove(undrawn.size() - 1);
+        return undrawn.removeLast();
     }
 
     /** The commands that begin one life. */

@@ -99,7 +99,7 @@ final class LockTurns extends PausingClients<Target> {
         if (!pairs.isEmpty() && random.nextInt(ANY_ONE_IN) == 0) {
             return pairs.get(random.nextInt(pairs.size()));
         }
-        Pair last = pairs.isEmpty() ? null : pairs.get(pairs.size() - 1);
+        Pair last = pairs.isEmpty() ? null : pairs.getLast();
         if (last == null || cluster.world().wallMillis() - last.heldMillis > STUCK_MILLIS) {
             last = new Pair(pairs.size(), cluster.world().wallMillis());
             pairs.add(last);

@@ -63,7 +63,7 @@ final class OrderedWrites extends PausingClients<SimCluster> {
             boolean isUniform = random.nextBoolean();
             while (changes.size() < KEYS) {
                 boolean repeats = !changes.isEmpty() && (isUniform || random.nextBoolean());
-                changes.add(repeats ? changes.get(changes.size() - 1) : Draws.pick(random, Change.values()));
+                changes.add(repeats ? changes.getLast() : Draws.pick(random, Change.values()));
             }
         }
 

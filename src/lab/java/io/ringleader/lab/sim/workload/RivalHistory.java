@@ -64,7 +64,7 @@ final class RivalHistory {
             }
             doneAt = now();
             for (String key : changed) {
-                TreeMap<Long, Transaction> changes = knownChanges.computeIfAbsent(key, first -> new TreeMap<>());
+                TreeMap<Long, Transaction> changes = knownChanges.computeIfAbsent(key, _ -> new TreeMap<>());
                 if (changes.isEmpty() || changes.lastEntry().getValue().sentAt < sentAt) {
                     changes.put(doneAt, this);
                 }

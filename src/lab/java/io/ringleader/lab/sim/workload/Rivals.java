@@ -433,7 +433,7 @@ public final class Rivals extends PausingClients<SimCluster> {
                 }
                 if (reads.size() == wanted.size()) {
                     then.accept(reads);
-                } else if (key.equals(wanted.get(wanted.size() - 1))) {
+                } else if (key.equals(wanted.getLast())) {
                     onFailure.run();
                 }
             });
@@ -481,7 +481,7 @@ public final class Rivals extends PausingClients<SimCluster> {
         }
         Optional<String> wrongCounter = hasCounters ? wrongCounter(reader) : Optional.empty();
         reader.close();
-        history.violation().or(() -> wrongCounter).filter(any -> !mayBeFlushed).ifPresent(violation -> {
+        history.violation().or(() -> wrongCounter).filter(_ -> !mayBeFlushed).ifPresent(violation -> {
             throw cluster.failure(violation);
         });
     }

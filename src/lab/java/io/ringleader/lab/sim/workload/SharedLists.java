@@ -143,7 +143,7 @@ final class SharedLists extends PausingClients<SimCluster> {
         if (!touches && key.startsWith(REGISTER)) {
             List<Integer> values = wish.reads.get(key);
             extended(wish, key);
-            int delta = lastElement - values.get(values.size() - 1);
+            int delta = lastElement - values.getLast();
             return check + (key.equals(FALLING) ? "\r\ndecr " : "\r\nincr ") + key + " " + delta;
         }
         String update = touches ? "touch " + key + " 0" : extension(wish, key);
@@ -181,17 +181,17 @@ final class SharedLists extends PausingClients<SimCluster> {
     private void converse(int client, Wish wish) {
         List<String> keys = keys();
         TextClient asking = clients[client];
-        asking.send("begin", any -> {});
+        asking.send("begin", _ -> {});
         asking.send("gets " + String.join(" ", keys), answer -> {
             readInto(wish, keys, answer);
             if (!answer.endsWith("END")) {
-                asking.send("rollback", any -> end(client, wish, "NOT_STORED"));
+                asking.send("rollback", _ -> end(client, wish, "NOT_STORED"));
                 return;
             }
             for (String key : keys) {
                 if (random.nextBoolean()) {
                     String value = extended(wish, key);
-                    asking.send(TextClient.set(key, 0, value), any -> {});
+                    asking.send(TextClient.set(key, 0, value), _ -> {});
                 }
             }
             asking.send("commit", outcome -> end(client, wish, outcome));

@@ -36,7 +36,7 @@ final class TimedCounters extends PausingClients<SimCluster> implements Backups.
     /** Write n, counted from 1, gives the key the value n. Only the last write may lack its acknowledgement. */
     private record Counter(String key, List<Write> writes) {
         boolean isSettled() {
-            return writes.isEmpty() || writes.get(writes.size() - 1).acknowledged != NEVER;
+            return writes.isEmpty() || writes.getLast().acknowledged != NEVER;
         }
     }
 
@@ -64,7 +64,7 @@ final class TimedCounters extends PausingClients<SimCluster> implements Backups.
         writesLeft--;
         if (idle.size() < 2 * CLIENTS) {
             counters.add(new Counter(prefix + counters.size(), new ArrayList<>()));
-            idle.add(counters.get(counters.size() - 1));
+            idle.add(counters.getLast());
         }
         Counter counter = idle.remove(random.nextInt(idle.size()));
         String value = Integer.toString(counter.writes.size() + 1);
