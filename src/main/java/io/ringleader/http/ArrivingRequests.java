@@ -1,7 +1,7 @@
 package io.ringleader.http;
 
 import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
@@ -14,7 +14,7 @@ final class ArrivingRequests {
     private final int max;
     private final Consumer<Runnable> threads;
     /** The requests that are incomplete, oldest first. */
-    private final Set<Future<?>> waiting = new LinkedHashSet<>();
+    private final SequencedSet<Future<?>> waiting = new LinkedHashSet<>();
 
     private final ThreadLocal<Future<?>> current = new ThreadLocal<>();
 
@@ -28,8 +28,7 @@ final class ArrivingRequests {
         FutureTask<?> request = new FutureTask<>(exchange, null);
         waiting.add(request);
         if (waiting.size() > max) {
-            Future<?> oldest = waiting.iterator().next();
-            waiting.remove(oldest);
+            Future<?> oldest = waiting.removeFirst();
             oldest.cancel(true); // the interrupt closes the socket from which the thread reads
         }
         threads.accept(() -> {

@@ -123,7 +123,7 @@ final class Events {
             // A browser writes an IPv6 address in its shortest form, and the configuration may not.
             return page.toDial().equals(address.toDial())
                     || (address.isLoopback() && page.equals(new HostPort("localhost", address.port())));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

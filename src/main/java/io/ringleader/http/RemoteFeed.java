@@ -56,7 +56,7 @@ final class RemoteFeed implements Runnable {
                 }
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             page.close();
         }
     }
@@ -70,11 +70,11 @@ final class RemoteFeed implements Runnable {
             } finally {
                 connection.disconnect(); // otherwise the connection would stay open if the node has answered 503
             }
-        } catch (SocketTimeoutException e) {
+        } catch (SocketTimeoutException _) {
             return "it does not answer";
-        } catch (ConnectException e) {
+        } catch (ConnectException _) {
             return "its HTTP port is closed";
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return "its host name is unknown";
         } catch (IOException | URISyntaxException e) {
             return Reason.of(e);
@@ -90,7 +90,7 @@ final class RemoteFeed implements Runnable {
                     : "its HTTP port answers with status " + status;
         } catch (SocketTimeoutException e) {
             throw e;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return CLOSED; // Java says "Premature EOF" or "Connection reset"
         }
     }

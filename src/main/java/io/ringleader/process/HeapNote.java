@@ -47,7 +47,7 @@ public final class HeapNote {
         try {
             Matcher text = TEXT.matcher(Files.readString(directory.resolve(FILE)));
             return text.matches() ? OptionalLong.of(Long.parseLong(text.group(1))) : OptionalLong.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Files.exists(directory.resolve("identity")) ? OptionalLong.empty() : OptionalLong.of(0);
         }
     }

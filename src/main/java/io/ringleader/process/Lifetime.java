@@ -69,7 +69,7 @@ public final class Lifetime {
     /** Blocks until the process ends. With {@code exitsWithParent}, the end of standard input ends the process. */
     public void awaitEnd(boolean exitsWithParent) throws InterruptedException {
         if (exitsWithParent) {
-            NodeProcess.daemon("parent-watch", this::exitAtEndOfInput).start();
+            Thread.ofPlatform().daemon().name("parent-watch").start(this::exitAtEndOfInput);
         }
         new CountDownLatch(1).await();
     }
@@ -129,7 +129,7 @@ public final class Lifetime {
                 log.info("Stopping.");
                 server.join().stop.run();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             if (endedBy.get() != null) {

@@ -32,9 +32,7 @@ public final class LogOutput extends OutputStream {
      *     the number of dropped lines
      */
     LogOutput(PrintStream out, LongConsumer onDropped) {
-        Thread writer = new Thread(() -> passOn(out, onDropped), "log-output");
-        writer.setDaemon(true);
-        writer.start();
+        Thread.ofPlatform().daemon().name("log-output").start(() -> passOn(out, onDropped));
     }
 
     /** Puts a {@code LogOutput} between the logger and standard output. */
@@ -80,7 +78,7 @@ public final class LogOutput extends OutputStream {
                     onDropped.accept(dropped.getAndSet(0));
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -90,7 +88,7 @@ public final class LogOutput extends OutputStream {
             if (freeBytes.tryAcquire(KEPT_MAX_BYTES, 1, TimeUnit.SECONDS)) {
                 freeBytes.release(KEPT_MAX_BYTES);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

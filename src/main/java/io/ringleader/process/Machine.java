@@ -82,7 +82,7 @@ public record Machine(long memoryBytes) {
     private static String text(Path file) {
         try {
             return Files.readString(file);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return ""; // there is no such limit
         }
     }

@@ -126,8 +126,10 @@ public final class NodeProcess implements AutoCloseable {
         NetLimits forClients = NetworkLimits.forClients(
                 config.limits(), commandMillis, descriptors.connectionsBeyondClients() + descriptors.forBackup(config));
         clientNetwork = new TcpNetwork(clientLoop, forClients, NetworkLimits.FULL, socketLoops(config));
-        ExecutorService snapshotReaders =
-                Executors.newFixedThreadPool(snapshotReaders(config), task -> daemon("snapshot-reader", task));
+        // These threads are daemons. Otherwise the process would not end if the node cannot start.
+        ExecutorService snapshotReaders = Executors.newFixedThreadPool(
+                snapshotReaders(config),
+                Thread.ofPlatform().daemon().name("snapshot-reader").factory());
         Environment environment = new Environment(
                 SystemClock.INSTANCE,
                 new SecureRandom(),
@@ -182,7 +184,8 @@ public final class NodeProcess implements AutoCloseable {
                             loopDelays),
                     SystemClock.INSTANCE,
                     descriptors.forHttp(config.limits().maxConnections() + descriptors.forBackup(config)),
-                    Executors.newCachedThreadPool(task -> daemon("http", task))::execute);
+                    Executors.newCachedThreadPool(
+                            Thread.ofPlatform().daemon().name("http").factory())::execute);
         }
         node.start();
     }
@@ -207,16 +210,6 @@ public final class NodeProcess implements AutoCloseable {
         Runtime machine = Runtime.getRuntime();
         boolean hasRoom = Math.max(config.limits().itemMaxBytes(), 1 << 20) <= machine.maxMemory() / READER_SHARE;
         return Math.max(config.nodes().size() == 1 && hasRoom ? 2 : 1, machine.availableProcessors() / 2);
-    }
-
-    /**
-     * Creates a thread that does not keep the process alive. Otherwise the process would not end if the node cannot
-     * start.
-     */
-    public static Thread daemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     private SelectorLoop selectorLoop(String name) throws IOException {
@@ -313,14 +306,13 @@ public final class NodeProcess implements AutoCloseable {
      * does not end, and the process would never end either.
      */
     static void close(Closeable node, long maxMillis) throws InterruptedException {
-        Thread closing = daemon("close", () -> {
+        Thread closing = Thread.ofPlatform().daemon().name("close").start(() -> {
             try {
                 node.close();
             } catch (IOException e) {
                 log.warn("Not everything could be closed: {}", Reason.of(e));
             }
         });
-        closing.start();
         closing.join(maxMillis);
         if (closing.isAlive()) {
             log.warn(

@@ -23,7 +23,7 @@ public record ProcessTimes(double user, double system) {
     public static ProcessTimes read() {
         try {
             return parse(Files.readString(STAT));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             Duration sum = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
             return new ProcessTimes(sum.toNanos() / 1e9, 0);
         }

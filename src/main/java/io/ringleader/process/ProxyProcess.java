@@ -115,7 +115,7 @@ public final class ProxyProcess {
         try {
             return Files.readAllLines(Path.of("/proc/sys/kernel/hostname")).stream()
                     .findFirst();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -137,7 +137,8 @@ public final class ProxyProcess {
                     surroundings,
                     SystemClock.INSTANCE,
                     descriptors.forHttp(options.maxConnections()),
-                    Executors.newCachedThreadPool(task -> NodeProcess.daemon("http", task))::execute);
+                    Executors.newCachedThreadPool(
+                            Thread.ofPlatform().daemon().name("http").factory())::execute);
         }
         proxy.start();
         log.info(

@@ -42,7 +42,7 @@ final class UsersFile {
     synchronized void follow(Map<String, String> inUse) {
         handled = new Content(inUse, Optional.empty());
         if (Files.isRegularFile(path)) {
-            NodeProcess.daemon("users-watch", this::keepPolling).start();
+            Thread.ofPlatform().daemon().name("users-watch").start(this::keepPolling);
         }
     }
 
@@ -52,7 +52,7 @@ final class UsersFile {
                 Thread.sleep(POLL_MILLIS);
                 poll();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

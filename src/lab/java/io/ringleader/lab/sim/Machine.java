@@ -289,7 +289,7 @@ final class Machine {
                     && ClusterFile.read(disk.copy(0))
                             .filter(file -> file.foundingServer() == soleVoterLog)
                             .isPresent();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // the node will set its files aside
         }
     }
@@ -343,7 +343,7 @@ final class Machine {
             if (!isExcused()) {
                 throw e;
             }
-        } catch (MemoryDisk.PowerLost e) {
+        } catch (MemoryDisk.PowerLost _) {
             losePower();
         }
         disk.killProcess();

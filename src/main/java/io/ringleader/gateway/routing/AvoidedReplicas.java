@@ -42,7 +42,7 @@ final class AvoidedReplicas {
     /** Called when the target of the batch could not be reached directly, or did not answer. */
     void onNoAnswer(Batch batch) {
         long untilNanos = clock.monotonicNanos() + settings.attemptNanos();
-        batchUntilNanos.computeIfAbsent(batch, first -> new HashMap<>()).put(batch.attempts.target, untilNanos);
+        batchUntilNanos.computeIfAbsent(batch, _ -> new HashMap<>()).put(batch.attempts.target, untilNanos);
     }
 
     boolean byBatch(Batch batch, int node) {

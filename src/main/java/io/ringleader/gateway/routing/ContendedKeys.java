@@ -2,7 +2,7 @@ package io.ringleader.gateway.routing;
 
 import io.ringleader.gateway.LockDelays;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * The hashes of the keys at which a partition has recently stopped a batch of one queue. A key is <em>stuck</em> if its
@@ -15,7 +15,7 @@ final class ContendedKeys {
     /** @param sinceNanos since when this router has watched the lock without a gap */
     private record Stop(long sinceNanos, long lastNanos, boolean isStuck) {}
 
-    private final Map<Long, Stop> oldestFirst = new LinkedHashMap<>();
+    private final SequencedMap<Long, Stop> oldestFirst = new LinkedHashMap<>();
 
     void onStopped(long key, boolean isSecondTry, long nowNanos) {
         Stop last = oldestFirst.get(key);
@@ -33,7 +33,7 @@ final class ContendedKeys {
     }
 
     void onServed(long key) {
-        oldestFirst.computeIfPresent(key, (same, stop) -> new Stop(stop.lastNanos, stop.lastNanos, false));
+        oldestFirst.computeIfPresent(key, (_, stop) -> new Stop(stop.lastNanos, stop.lastNanos, false));
     }
 
     private long watchedSince(long key, long nowNanos) {
@@ -45,7 +45,7 @@ final class ContendedKeys {
         oldestFirst.remove(key);
         oldestFirst.put(key, stop);
         if (oldestFirst.size() > KEYS_MAX) {
-            oldestFirst.remove(oldestFirst.keySet().iterator().next());
+            oldestFirst.pollFirstEntry();
         }
     }
 

@@ -75,7 +75,7 @@ public final class ClockDifferences {
 
     /** Called when another node has sent the time on its wall clock. */
     void read(int node, long wallMillis) {
-        Other other = others.computeIfAbsent(node, any -> new Other());
+        Other other = others.computeIfAbsent(node, _ -> new Other());
         long nowNanos = clock.monotonicNanos();
         long behindMillis = clock.wallMillis() - wallMillis;
         // Only a reading from the past counts as late. Suppose NTP slows down a clock that is ahead: that is no lag.

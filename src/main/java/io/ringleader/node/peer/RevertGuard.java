@@ -173,7 +173,12 @@ public final class RevertGuard {
         if (!ownCluster.stored.isEntered()) {
             // The log loop may be creating the first replicas of this node again, with their old id.
             long first = ownCluster.recoveries.logId();
-            ownCluster.rings.ring().ring().partitionsOf(ServerIds.nodeOf(first)).forEach(each -> reverted.put(each, first));
+            ownCluster
+                    .rings
+                    .ring()
+                    .ring()
+                    .partitionsOf(ServerIds.nodeOf(first))
+                    .forEach(each -> reverted.put(each, first));
         }
         replicas.groups().forEach(group -> reverted.put(group.partition, group.raft.id()));
         aloneSinceNanos.clear();
@@ -255,13 +260,13 @@ public final class RevertGuard {
                     awaited);
         }
         lastAwaited = awaited;
-        Optional<Ring> ring = confirmed.filter(any -> awaited.isEmpty()).map(RingRecord::ring);
+        Optional<Ring> ring = confirmed.filter(_ -> awaited.isEmpty()).map(RingRecord::ring);
         long nowNanos = clock.monotonicNanos();
         for (PartitionGroup group : alone) {
             List<Integer> self = List.of(ServerIds.nodeOf(group.raft.id()));
             if (ring.isEmpty() || !ring.get().replicas(group.partition).equals(self)) {
                 aloneSinceNanos.remove(group.partition);
-            } else if (nowNanos - aloneSinceNanos.computeIfAbsent(group.partition, any -> nowNanos) >= QUIET_NANOS) {
+            } else if (nowNanos - aloneSinceNanos.computeIfAbsent(group.partition, _ -> nowNanos) >= QUIET_NANOS) {
                 log.warn("Partition {} has no other replica, and continues without its latest writes", group.partition);
                 trustAgain(group, replicas, () -> {});
             }
@@ -309,7 +314,9 @@ public final class RevertGuard {
         ownCluster.recoveries.forgetReverted(group.partition);
         ownCluster.stored.whenDurable(() -> {
             if (replicas.group(group.partition) == group && !isReverted(group.partition, group.raft.id())) {
-                require(!ownCluster.recoveries.isKeptAsReverted(group.partition, group.raft.id()), "trust in a replica is durable");
+                require(
+                        !ownCluster.recoveries.isKeptAsReverted(group.partition, group.raft.id()),
+                        "trust in a replica is durable");
                 replicas.setReverted(group, false);
             }
             done.run();

@@ -152,7 +152,7 @@ public final class Evictor implements StoreCache.Listener {
         for (StoreCache.Report report : reports) {
             int partition = report.usage().partition();
             own.put(partition, report.usage());
-            inFlight.computeIfPresent(partition, (same, entry) -> entry.index <= report.appliedIndex() ? null : entry);
+            inFlight.computeIfPresent(partition, (_, entry) -> entry.index <= report.appliedIndex() ? null : entry);
             if (canEvict(partition)) {
                 reportedSecond.put(partition, seconds);
                 others.announce(report.usage());

@@ -54,11 +54,11 @@ public final class ReplicaDigests {
             index = digest.index();
             byFormat.clear();
         }
-        Map<Long, Long> values = byFormat.computeIfAbsent(digest.format(), any -> new TreeMap<>());
+        Map<Long, Long> values = byFormat.computeIfAbsent(digest.format(), _ -> new TreeMap<>());
         values.put(digest.server(), digest.value());
         Map<Long, List<Long>> servers = new HashMap<>();
         values.forEach((server, value) ->
-                servers.computeIfAbsent(value, any -> new ArrayList<>()).add(server));
+                servers.computeIfAbsent(value, _ -> new ArrayList<>()).add(server));
         if (servers.size() > 1) {
             judge(values, servers, voters);
         } else if (values.size() == voters.size()) {

@@ -31,7 +31,7 @@ public final class ResultOutbox implements ResultSender {
         if (node == self) {
             toRouter.add(result);
         } else {
-            toOthers.computeIfAbsent(node, any -> new ArrayList<>()).add(result);
+            toOthers.computeIfAbsent(node, _ -> new ArrayList<>()).add(result);
         }
     }
 

@@ -79,7 +79,7 @@ final class ItemStatistics {
                     Map<Long, Long> ofPartition = new HashMap<>(); // the capture may be revoked halfway
                     CaptureItems items = new CaptureItems(capture, store.times.millis(partition));
                     for (Item item = items.next(); item != null; item = items.next()) {
-                        long steps = (item.sizeBytes() + SIZE_STEP_BYTES - 1) / SIZE_STEP_BYTES;
+                        long steps = Math.ceilDiv(item.sizeBytes(), SIZE_STEP_BYTES);
                         ofPartition.merge(steps * SIZE_STEP_BYTES, 1L, Long::sum);
                     }
                     ofPartition.forEach((size, count) -> itemsBySize.merge(size, count, Long::sum));

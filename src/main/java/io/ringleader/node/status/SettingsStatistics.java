@@ -66,7 +66,7 @@ record SettingsStatistics(
         values.put("item_size_max", config.limits().itemMaxBytes());
         values.put("flush_enabled", yesNo(!inForce.get(Schema.REFUSE_FLUSH_ALL)));
         long idleMillis = config.get(Schema.CLIENT_IDLE);
-        values.put("idle_timeout", (idleMillis + 999) / 1_000);
+        values.put("idle_timeout", Math.ceilDiv(idleMillis, 1_000));
         values.put("watcher_logbuf_size", WatchEventSender.OUTPUT_MAX_BYTES);
     }
 

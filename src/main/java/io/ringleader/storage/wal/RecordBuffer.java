@@ -115,7 +115,7 @@ public final class RecordBuffer {
     ByteBuffer placedAtEndOf(Segment segment) {
         long start = segment.end();
         require(start >= SegmentHeader.BYTES && start + size <= segment.bytes(), "a batch fits into its segment");
-        long zerosEnd = (start + size + RecordFormat.HEADER_BYTES + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+        long zerosEnd = Math.ceilDiv(start + size + RecordFormat.HEADER_BYTES, PAGE_BYTES) * PAGE_BYTES;
         int length = (int) Math.max(size, Math.min(zerosEnd, segment.bytes()) - start);
         Arrays.fill(bytes.array(), size, length, (byte) 0);
         return placedAt(segment.salt(), segment.sequence(), start).limit(length);

@@ -34,7 +34,7 @@ public final class LargeValue {
 
     /** Cuts the value, or extends it by undefined bytes. */
     public void setLength(int newLength, SparePieces spare) {
-        int count = (newLength + PIECE_BYTES - 1) / PIECE_BYTES;
+        int count = Math.ceilDiv(newLength, PIECE_BYTES);
         int firstChanged = Math.max(0, Math.min(count, pieces.length) - 1);
         for (int i = count; i < pieces.length; i++) {
             spare.giveBack(pieces[i], true);

@@ -36,7 +36,7 @@ public final class ReadKeys {
                     return null;
                 }
             }
-        } catch (MalformedBytesException e) {
+        } catch (MalformedBytesException _) {
             return null;
         }
         return keys;

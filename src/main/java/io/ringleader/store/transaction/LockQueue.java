@@ -42,7 +42,7 @@ public final class LockQueue {
         waiters.add(waiter);
         bytes += bytesOf(waiter);
         for (PartReader part = waiter.readParts(); part.next(); ) {
-            byKey.computeIfAbsent(part.hash(), any -> new TreeMap<>(TransactionRecord.OLDEST_FIRST))
+            byKey.computeIfAbsent(part.hash(), _ -> new TreeMap<>(TransactionRecord.OLDEST_FIRST))
                     .merge(waiter, part.changes(), Boolean::logicalOr);
         }
     }

@@ -45,7 +45,7 @@ public final class TransactionTally {
         bytes += ownBytes + (isFirst ? (long) RECORD_BYTES * participants.length : 0);
         preparedBytes.merge(partition, ownBytes + RECORD_BYTES, Long::sum);
         changedKeys
-                .computeIfAbsent(new Participant(partition, id), any -> new ArrayList<>())
+                .computeIfAbsent(new Participant(partition, id), _ -> new ArrayList<>())
                 .addAll(keys.changed());
     }
 

@@ -217,15 +217,13 @@ final class Fairness {
     }
 
     private static Offender onThread(End end, Supplier<String> done, Work work) {
-        Thread thread = new Thread(() -> {
+        Thread thread = Thread.ofPlatform().daemon().start(() -> {
             try {
                 work.run();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // the work ends when its connection is closed
             }
         });
-        thread.setDaemon(true);
-        thread.start();
         return new Offender() {
             @Override
             public String done() throws IOException {

@@ -83,7 +83,7 @@ final class FaultClient {
         if (connection == null) {
             try {
                 connection = new SocketClient(address.get(), PATIENCE);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return false;
             }
         }
@@ -94,7 +94,7 @@ final class FaultClient {
         if (connection != null) {
             try {
                 connection.close();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // the connection is lost anyway
             }
             connection = null;
@@ -168,10 +168,10 @@ final class FaultClient {
         }
         try {
             return question.ask();
-        } catch (SocketTimeoutException e) {
+        } catch (SocketTimeoutException _) {
             disconnect();
             return Outcome.NO_ANSWER;
-        } catch (IOException e) {
+        } catch (IOException _) {
             disconnect();
             return Outcome.CONNECTION_LOST;
         }

@@ -126,10 +126,10 @@ final class FaultRun {
             for (int i = 0; i < CLIENTS_PER_NODE; i++) {
                 FaultClient client = new FaultClient(clients.size(), node.id(), () -> proxies.addressFor(node), ledger);
                 clients.add(client);
-                Thread thread = new Thread(client::run, "client-" + client.number());
-                thread.setDaemon(true);
-                thread.start();
-                threads.add(thread);
+                threads.add(Thread.ofPlatform()
+                        .daemon()
+                        .name("client-" + client.number())
+                        .start(client::run));
             }
         }
         return threads;

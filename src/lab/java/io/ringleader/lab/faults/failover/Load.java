@@ -90,18 +90,15 @@ final class Load implements AutoCloseable {
     }
 
     private void start(Work work) {
-        Thread thread = new Thread(() -> {
+        threads.add(Thread.ofPlatform().daemon().start(() -> {
             try {
                 work.run();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 if (!stopping) {
                     answers.get(Outcome.CONNECTION_LOST).incrementAndGet();
                 }
             }
-        });
-        thread.setDaemon(true);
-        threads.add(thread);
-        thread.start();
+        }));
     }
 
     private void closedLoop(int number, int pipeline) throws IOException {

@@ -133,19 +133,16 @@ final class Overload {
     }
 
     private Thread watchMemory(AtomicLong most) {
-        Thread thread = new Thread(() -> {
+        return Thread.ofPlatform().daemon().start(() -> {
             while (!Thread.currentThread().isInterrupted()) {
                 try {
                     most.accumulateAndGet(residentMiB(), Math::max);
-                } catch (IOException e) {
+                } catch (IOException _) {
                     return;
                 }
                 Stage.pause(Duration.ofMillis(500));
             }
         });
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
     }
 
     /** The memory of the node that uses most. */

@@ -108,10 +108,7 @@ final class PodChanges {
         for (int i = 0; i < CLIENTS; i++) {
             int number = i;
             stored[i] = new AtomicInteger();
-            Thread thread = new Thread(() -> store(number));
-            thread.setDaemon(true);
-            thread.start();
-            threads.add(thread);
+            threads.add(Thread.ofPlatform().daemon().start(() -> store(number)));
         }
         Stage.pause(Duration.ofSeconds(2));
         try {

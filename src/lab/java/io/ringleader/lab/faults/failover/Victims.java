@@ -36,10 +36,7 @@ final class Victims {
                 Latencies own = new Latencies();
                 latencies.add(own);
                 Random random = new Random(latencies.size());
-                Thread thread = new Thread(() -> ask(node, random, endNanos, own, done, errors));
-                thread.setDaemon(true);
-                thread.start();
-                threads.add(thread);
+                threads.add(Thread.ofPlatform().daemon().start(() -> ask(node, random, endNanos, own, done, errors)));
             }
         }
         for (Thread thread : threads) {
@@ -70,7 +67,7 @@ final class Victims {
                 (good ? done : errors).incrementAndGet();
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             errors.incrementAndGet();
         }
     }

@@ -78,7 +78,7 @@ final class Client {
         try {
             connection = new SocketClient(nodes.get(at), habits.patience());
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             moveOn();
             return false;
         }
@@ -94,7 +94,7 @@ final class Client {
         if (connection != null) {
             try {
                 connection.close();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // the connection is lost anyway
             }
             connection = null;

@@ -98,7 +98,7 @@ final class LinearizableCheck {
     private static Verdict verdict(Future<Verdict> future) throws InterruptedException {
         try {
             return future.get();
-        } catch (CancellationException e) {
+        } catch (CancellationException _) {
             return null;
         } catch (ExecutionException e) {
             throw new IllegalStateException("The checker failed.", e);

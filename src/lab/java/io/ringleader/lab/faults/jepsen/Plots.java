@@ -31,7 +31,7 @@ final class Plots {
             }
             double millis = Math.max(LATENCY_MILLIS_MIN, (o.completedNanos() - o.invokedNanos()) / 1e6);
             double height = Math.log10(millis / LATENCY_MILLIS_MIN) / LATENCY_DECADES;
-            dots.computeIfAbsent(o.outcome(), each -> new StringBuilder())
+            dots.computeIfAbsent(o.outcome(), _ -> new StringBuilder())
                     .append(String.format(
                             Locale.ROOT,
                             "M%.1f %.1fh0",

@@ -41,8 +41,7 @@ final class RegisterCheck {
             if (o.command() instanceof Command.Store store) {
                 Value value = Value.parse(store.value());
                 values.put(value.version(), value);
-                writes.computeIfAbsent(value.version(), any -> new ArrayList<>())
-                        .add(o);
+                writes.computeIfAbsent(value.version(), _ -> new ArrayList<>()).add(o);
             } else if (o.isCompleted()) {
                 reads.add(o);
             }

@@ -34,7 +34,7 @@ final class TransactionCheck {
             }
             if (o.command() instanceof Command.Store store) {
                 List<Integer> elements = elements(store.value());
-                writes.computeIfAbsent(elements.get(elements.size() - 1), any -> new ArrayList<>())
+                writes.computeIfAbsent(elements.getLast(), _ -> new ArrayList<>())
                         .add(o);
             } else if (o.isCompleted()
                     && (o.answer().status() == Status.HIT || o.answer().status() == Status.MISS)) {

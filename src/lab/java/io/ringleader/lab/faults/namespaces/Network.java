@@ -252,7 +252,7 @@ final class Network implements AutoCloseable {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host(node), PROBE_PORT), CONNECT_TIMEOUT_MILLIS);
             throw new IOException("Somebody listens at port " + PROBE_PORT + " of node " + node + ".");
-        } catch (SocketException e) {
+        } catch (SocketException _) {
             return (System.nanoTime() - startNanos) / 1_000_000;
         }
     }

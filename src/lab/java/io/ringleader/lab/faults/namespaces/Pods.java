@@ -80,7 +80,7 @@ public final class Pods implements AutoCloseable {
                 connection.setConnectTimeout(PROBE_MILLIS);
                 connection.setReadTimeout(PROBE_MILLIS);
                 return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return false;
             }
         }

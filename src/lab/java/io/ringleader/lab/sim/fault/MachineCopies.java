@@ -58,7 +58,7 @@ final class MachineCopies {
     }
 
     private static List<MachineSnapshot> snapshotsOf(Scene scene, int node) {
-        return scene.snapshots.computeIfAbsent(scene.cluster().member(node), first -> new ArrayList<>());
+        return scene.snapshots.computeIfAbsent(scene.cluster().member(node), _ -> new ArrayList<>());
     }
 
     private static void planRevert(Hit hit) {

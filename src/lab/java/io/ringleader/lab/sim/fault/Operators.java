@@ -65,7 +65,7 @@ public final class Operators {
     /** Returns all rings that were seen in force, the newest last. */
     public List<RingRecord> rings() {
         RingRecord newest = cluster.ring();
-        RingRecord last = rings.get(rings.size() - 1);
+        RingRecord last = rings.getLast();
         if (newest.version() > last.version()) {
             rings.add(newest);
             newest.nodes().stream()
@@ -135,7 +135,7 @@ public final class Operators {
         if (cluster.options().logsIn || cluster.options().maxConnections == Draws.FEW_CONNECTIONS) {
             String value = new String(order, StandardCharsets.ISO_8859_1);
             TextClient client = cluster.clientHost().unjudgedClient(node);
-            client.send(TextClient.store("append", RingOrder.KEY, 0, value), answer.andThen(any -> client.close()));
+            client.send(TextClient.store("append", RingOrder.KEY, 0, value), answer.andThen(_ -> client.close()));
             return;
         }
         Append.send(cluster, node, scene.oneOf(List.of(Append.Protocol.values())), RingOrder.KEY, order, answer);

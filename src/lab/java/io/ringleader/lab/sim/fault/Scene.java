@@ -91,7 +91,7 @@ public final class Scene {
     /** Records a fault that is over at once. */
     void record(Hit hit) {
         begin(hit, hit.fault().name(), List.of(hit.node()), () -> {});
-        end(troubles.get(troubles.size() - 1));
+        end(troubles.getLast());
     }
 
     /** Records that the simulation has disturbed all nodes, for example by a power loss. */
