@@ -55,6 +55,6 @@ class KeyListingTest extends SessionHarness {
     private WeakReference<Object> beginBackup() {
         listing.beginBackup(new Administration.Backup(0, 1, false, Administration.Cached.NEEDED), line -> {});
         return new WeakReference<>(
-                assertThat(listing).extracting("dump").isNotNull().actual());
+                assertThat(listing).extracting("source").isNotNull().actual());
     }
 }
