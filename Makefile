@@ -34,15 +34,16 @@ test-classes:
 
 ##@ Run
 
-# exec: Ctrl-C goes to the program itself, which stops its nodes and ends without an error
-run: build ## Run a cluster and a proxy on this machine until Ctrl-C (ARGS="--nodes 5"; ARGS=--quiet=false shows the logs)
+# exec: Ctrl-C goes to the program itself, which stops its nodes and ends without an error. One start saves less time
+# with the ahead-of-time cache than it takes to make the cache, so this target needs only the jar.
+run: $(JAR) ## Run a cluster and a proxy on this machine until Ctrl-C (ARGS="--nodes 5"; ARGS=--quiet=false shows the logs)
 	@exec bin/ringleader local $(if $(findstring --proxy,$(ARGS)),,--proxy) $(if $(findstring --quiet,$(ARGS)),,--quiet) $(ARGS)
 
-build: $(JAR) target/ringleader.jsa ## Make target/ringleader.jar, without tests
+build: $(JAR) target/prepared ## Make target/ringleader.jar, without tests
 
-# Without this archive of classes, a node only starts more slowly.
-target/ringleader.jsa: $(JAR)
-	@bin/ringleader prepare || true
+# Without the ahead-of-time cache, a node only starts more slowly. The name of the cache depends on the jar, so this file stands for it.
+target/prepared: $(JAR)
+	@bin/ringleader prepare && touch $@ || true
 
 $(JAR): pom.xml $(shell find src/main src/lab/java src/lab/resources -type f)
 	@echo "Building $(JAR). The first build also downloads the libraries." >&2
@@ -156,7 +157,7 @@ PROFILES = long
 test-long: ## Run the other tests: real nodes, client libraries, upgrades, browsers (PART=unit or processes)
 	$(if $(LONG_$(PART)),,$(error PART must be unit, processes or all))
 	@$(MVN) -DskipTests pre-integration-test
-	@bin/ringleader prepare || true
+	@$(MAKE) --no-print-directory build
 	@src/lab/bin/tests.sh sh -c '$(LONG_$(PART))'
 
 lint: lint-java lint-scripts lint-chart ## Run Error Prone, the format check and the linters of scripts and of the chart
@@ -274,6 +275,9 @@ bench-memory: build ## Measure the memory that an item takes, how many fit into 
 bench-resident: build ## Measure the resident memory of a full cache beside memcached (SECONDS=30, ARGS="64 1024" are the values of -m)
 	@src/lab/bin/install.sh memcached
 	@src/lab/bin/resident-memory.sh $(or $(SECONDS),30) $(or $(ARGS),64 1024)
+
+bench-start: build ## Measure the processor time for the start of a node, a proxy and a tool (OLD=the bin/ringleader of an older build, ROUNDS=5)
+	@src/lab/bin/start-time.py $(ROUNDS) bin/ringleader $(OLD)
 
 bench-restart: build ## Measure what snapshots of a GiB cost, and how long a restart with it takes (ARGS="--bytes 100000000")
 	@$(MEASURE).RestartBench $(ARGS)

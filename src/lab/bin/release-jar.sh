@@ -26,10 +26,10 @@ mkdir -p target/releases
 sources=$(mktemp -d "target/releases/$commit.XXXX")
 trap 'rm -rf "$sources"' EXIT
 git archive "$commit" pom.xml src/main src/lab | tar -x -C "$sources"
-# pom.xml names the packages of src/lab that the jar has. Compiling the other packages would waste time.
+# pom.xml names the packages of src/lab that the jar has, and the build runs "packaging". Compiling the other packages would waste time.
 packed=$(sed -n 's#.*<exclude>%regex\[io/ringleader/lab/(?!(\([a-z|]*\)).*#\1#p' "$sources/pom.xml")
 for package in "$sources"/src/lab/java/io/ringleader/lab/*/; do
-    [[ $package =~ /($packed)/$ ]] || rm -r "$package"
+    [[ $package =~ /($packed|packaging)/$ ]] || rm -r "$package"
 done
 ${MVN:-src/lab/bin/mvn.sh -q -B} -f "$sources/pom.xml" -Dmaven.test.skip=true package >&2
 mv "$sources/target/ringleader.jar" "$jar"

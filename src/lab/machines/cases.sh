@@ -69,7 +69,8 @@ case_upgrade() {
         done
         await on "$machine" "ringleader status --upgrade --config $FILE" && on "$machine" 'systemctl restart ringleader' &&
             await_service && has_logged "$machine" "starts: .*$version" &&
-            ! has_logged "$machine" 'NoClassDef|Failed with result' || return
+            ! has_logged "$machine" 'NoClassDef|Failed with result' &&
+            on "$machine" "grep -q 'ringleader-.*aot' /proc/$(pid_of "$machine" ringleader)/maps" || return
     done
     on 1 'systemctl restart ringleader-proxy' && await_service
 }

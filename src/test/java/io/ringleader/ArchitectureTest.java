@@ -198,6 +198,7 @@ class ArchitectureTest {
         arrows.put("lab.example", List.of("raft", "driver"));
         arrows.put("lab.ringlet", List.of("raft", "driver"));
         arrows.put("lab.browser", List.of());
+        arrows.put("lab.packaging", List.of());
         arrows.put("lab.manual", List.of("process", "cli"));
         arrows.put("lab.faults", and(inTheJar, "lab.common", "lab.mutants"));
         arrows.put("lab.compare", and(inTheJar, "lab.common", "lab.faults"));

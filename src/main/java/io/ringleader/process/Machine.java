@@ -35,7 +35,8 @@ public record Machine(long memoryBytes) {
     }
 
     /**
-     * Reads the limits of control groups itself. On Linux 6.12 and later, some releases of Java miss them (JDK-8349988).
+     * Reads the limits of control groups itself. {@code OperatingSystemMXBean} of Java 25 misses the limit of a group above the group of
+     * the process, such as a slice of systemd.
      *
      * @param flags the flags of Java. The last {@code -XX:MaxRAM} is a limit, too
      */

@@ -2,6 +2,7 @@ package io.ringleader.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.cli.local.AotCache;
 import io.ringleader.lab.common.Children;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,6 +28,8 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
     private static final int PIPE_BYTES = 64 << 10;
     /** The jar of this build. */
     static final Path JAR = Path.of(System.getProperty("ringleader.jar", "target/ringleader.jar"));
+    /** The ahead-of-time cache of this build. It may be missing. */
+    static final Path CACHE = cacheOfJar();
 
     private final boolean perClass;
     private final List<Process> started = new ArrayList<>();
@@ -36,6 +39,14 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
 
     private Processes(boolean perClass) {
         this.perClass = perClass;
+    }
+
+    private static Path cacheOfJar() {
+        try {
+            return Files.exists(JAR) ? AotCache.of(JAR) : JAR.resolveSibling("none.aot");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static Processes untilEndOfTest() {
@@ -59,10 +70,9 @@ final class Processes implements AfterEachCallback, AfterAllCallback {
                 "-XX:TieredStopAtLevel=1",
                 "-jar",
                 jar.toAbsolutePath().toString()));
-        Path archive = JAR.resolveSibling("ringleader.jsa").toAbsolutePath();
-        if (jar.equals(JAR) && archive.toFile().lastModified() > JAR.toFile().lastModified()) {
-            // With the classes of "ringleader prepare", a start needs a third less processor time.
-            command.addAll(1, List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off"));
+        if (jar.equals(JAR) && Files.exists(CACHE)) {
+            // With the cache of "ringleader prepare", a start needs less processor time.
+            command.addAll(1, List.of("-XX:AOTCache=" + CACHE, "-Xlog:aot*=off,cds*=off"));
         }
         command.addAll(List.of(arguments));
         return command;

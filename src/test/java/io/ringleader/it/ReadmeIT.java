@@ -84,7 +84,7 @@ class ReadmeIT {
         Path log = directory.resolve("make.log");
         processes.start(
                 inShell("exec " + line.replace("ARGS=\"", arguments) + " -s -C '" + ROOT
-                        + "' -o target/ringleader.jar -o target/ringleader.jsa"),
+                        + "' -o target/ringleader.jar"),
                 log);
         Await.until("the banner is printed", LIMIT, () -> Files.readString(log).contains("cat <&3'"));
         return Files.readString(log);

@@ -51,7 +51,7 @@ final class ColdStart {
         this.turns = turns;
         rows = ROWS.stream().filter(selected::contains).toList();
         for (String program : oldPrograms) {
-            Candidate.output(program, "prepare"); // the present build has an archive of classes, too
+            Candidate.output(program, "prepare"); // the present build is prepared, too
             builds.add(builds.get(0).of("old " + builds.size(), program));
         }
         if (oldPrograms.isEmpty()) {

@@ -18,7 +18,7 @@ final class NodeCommand {
     /** bin/ringleader writes its own path into this environment variable. */
     private static final String LAUNCHER = "RINGLEADER_LAUNCHER";
 
-    static final String MAIN = "io.ringleader.cli.Main";
+    private static final String MAIN = "io.ringleader.cli.Main";
 
     private NodeCommand() {}
 
@@ -32,7 +32,9 @@ final class NodeCommand {
         List<String> command = new ArrayList<>();
         command.add(java());
         List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
-        for (String flag : flags) {
+        String classPath = System.getProperty("java.class.path");
+        // A new build may have replaced the jar since this process has started.
+        for (String flag : AotCache.withoutStale(flags, Path.of(classPath))) {
             // Leave out flags for agents. For example, a node could not open the port for a debugger, because
             // "ringleader local" already uses this port.
             if (!flag.startsWith("-agent") && !flag.startsWith("-javaagent")) {
@@ -41,7 +43,7 @@ final class NodeCommand {
         }
         command.addAll(heapFlags(flags, sharedHeapMiB(), nodes));
         command.add("-cp");
-        command.add(System.getProperty("java.class.path"));
+        command.add(classPath);
         command.add(MAIN);
         command.add("serve");
         command.add("--config");

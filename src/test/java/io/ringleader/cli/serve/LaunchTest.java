@@ -98,19 +98,20 @@ class LaunchTest {
         assertThat(flags(LARGE_MIB, List.of("-Xmx2g"), "-m 64")).doesNotContain("-Xmx");
     }
 
-    /** In these tests, Java has missed the limit of 1,000 MiB. */
+    /** The machine has 100,000 MiB, so Java itself has taken at most 28,672 MiB. */
     @ParameterizedTest
     @CsvSource({
-        "local, -XX:MaxRAMPercentage=60, -Xms256m -Dringleader.sharedHeapMiB=600",
-        "local, -XX:MaxRAMPercentage=60 -XX:MaxRAMPercentage=20, -Xms8m -Dringleader.sharedHeapMiB=200",
-        "local, -XX:MaxRAMPercentage=60 -Xmx300m, -Xms256m",
-        "serve, -XX:MaxRAMPercentage=60 -XX:MaxRAMPercentage=75.5, -Xmx755m -Xms256m",
-        "serve, -XX:MaxRAMPercentage=25 -XX:MaxRAMPercentage=60, -Xmx600m -Xms256m",
-        "serve, -XX:MaxRAMPercentage=60 -XX:MaxRAMPercentage=1, -Xmx128m -Xms8m",
-        "serve, -XX:MaxRAMPercentage=60 -XX:MaxRAMPercentage=20 -Xms300m, -Xmx300m -Xms256m"
+        "local, '', 28672, -Xms256m -Dringleader.sharedHeapMiB=60000",
+        "local, -XX:MaxRAMPercentage=20, 20000, -Xms256m -Dringleader.sharedHeapMiB=20000",
+        "local, -Xmx300m, 300, -Xms256m",
+        "serve, '', 28672, -Xmx60000m -Xms256m",
+        "serve, -XX:MaxRAMPercentage=75.5, 28672, -Xmx75500m -Xms256m",
+        "serve, -XX:MaxRAMPercentage=25 -XX:MaxRAMPercentage=60, 28672, -Xmx60000m -Xms256m",
+        "serve, -XX:MaxRAMPercentage=0.1, 128, -Xmx128m -Xms8m"
     })
-    void theLastPercentageAppliesToTheLimitOfTheContainer(String command, String javaFlags, String chosen) {
-        Launch launch = new Launch(new Machine(1_000 * MIB), List.of(javaFlags.split(" ")), LARGE_MIB * MIB);
+    void theLastPercentageAppliesBeyondTheErgonomicLimit(String command, String own, long javaMiB, String chosen) {
+        String javaFlags = "-XX:MaxRAMPercentage=60 -XX:ErgoHeapSizeLimit=28g " + own;
+        Launch launch = new Launch(new Machine(LARGE_MIB * MIB), List.of(javaFlags.split(" ")), javaMiB * MIB);
 
         assertThat(launch.choose(command).heapFlags()).isEqualTo(chosen);
     }
