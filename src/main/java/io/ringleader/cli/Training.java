@@ -3,6 +3,7 @@ package io.ringleader.cli;
 import io.ringleader.cli.client.NodeConnection;
 import io.ringleader.cli.client.NodeTarget;
 import io.ringleader.cli.serve.Launch;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -46,7 +47,8 @@ final class Training {
                 server.ask("set key 0 0 1\r\n1");
                 server.ask("get missing");
                 return listen;
-            } catch (ConnectException _) {
+            } catch (ConnectException | EOFException _) {
+                // The server does not listen yet, or a busy machine has stalled it, and it has closed its connections.
                 Thread.sleep(POLL_MILLIS);
             }
         }
