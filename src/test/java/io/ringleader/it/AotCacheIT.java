@@ -53,7 +53,8 @@ class AotCacheIT {
         Files.copy(Path.of("bin/ringleader"), launcher, COPY_ATTRIBUTES);
         jar = Files.createDirectory(root.resolve("lib")).resolve("ringleader.jar");
         Files.copy(Processes.JAR, jar, COPY_ATTRIBUTES);
-        cache = Files.copy(Processes.CACHE, AotCache.of(jar));
+        cache = AotCache.of(jar);
+        AotCache.install(Files.copy(Processes.CACHE, root.resolve("made")), cache);
     }
 
     /** The output includes the errors. */
@@ -122,13 +123,13 @@ class AotCacheIT {
         Files.write(cache, Arrays.copyOf(bytes, bytes.length / 2));
         requireOnlyTheVersion(run("", "--version"));
 
-        Arrays.fill(bytes, bytes.length / 4, bytes.length / 2, (byte) 1);
+        Arrays.fill(bytes, bytes.length - (1 << 20), bytes.length, (byte) 0); // the objects of the heap
         Files.write(cache, bytes);
         requireOnlyTheVersion(run("", "--version"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-Xmx40g", "-Xshare:off"})
+    @ValueSource(strings = {"-Xmx40g", "-Xshare:off", "-Xms8m", "-Xmx16m"})
     void aCacheThatDoesNotFitTheFlagsPrintsNothing(String flag) throws IOException {
         requireOnlyTheVersion(run(flag, "version"));
     }

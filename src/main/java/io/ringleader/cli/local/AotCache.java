@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
@@ -20,14 +21,24 @@ public final class AotCache {
 
     /** Returns the place of the cache for the present content of this jar. The cache may be missing. */
     public static Path of(Path jar) throws IOException {
-        // The launcher needs a checksum that each system has, and Java lacks the CRC of POSIX.
-        Process cksum = new ProcessBuilder("cksum").redirectInput(jar.toFile()).start();
+        return jar.toAbsolutePath().resolveSibling("ringleader-" + cksum(jar).split(" ")[0] + ".aot");
+    }
+
+    /** Renames a new cache to its place. The launcher uses the cache only while it has the checksum that this method writes. */
+    public static void install(Path made, Path cache) throws IOException {
+        Files.writeString(Path.of(cache + ".sum"), cksum(made));
+        Files.move(made, cache, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** The launcher needs a checksum that each system has, and Java lacks the CRC of POSIX. */
+    private static String cksum(Path file) throws IOException {
+        Process cksum = new ProcessBuilder("cksum").redirectInput(file.toFile()).start();
         try (InputStream output = cksum.getInputStream()) {
-            String checksum = new String(output.readAllBytes(), US_ASCII).split(" ")[0];
-            if (!checksum.matches("\\d+")) {
-                throw new IOException("cksum cannot read " + jar);
+            String line = new String(output.readAllBytes(), US_ASCII);
+            if (!line.matches("(?s)\\d+ .*")) {
+                throw new IOException("cksum cannot read " + file);
             }
-            return jar.toAbsolutePath().resolveSibling("ringleader-" + checksum + ".aot");
+            return line;
         }
     }
 
@@ -48,9 +59,9 @@ public final class AotCache {
 
     /** Deletes the caches of earlier jars beside this cache. */
     static void deleteOthers(Path cache) throws IOException {
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(cache.getParent(), "ringleader-*.aot")) {
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(cache.getParent(), "ringleader-*.aot*")) {
             for (Path each : all) {
-                if (!each.equals(cache)) {
+                if (!each.toString().startsWith(cache.toString())) {
                     Files.deleteIfExists(each);
                 }
             }

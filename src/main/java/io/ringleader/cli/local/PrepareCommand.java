@@ -6,7 +6,6 @@ import io.ringleader.loop.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +40,11 @@ public final class PrepareCommand extends Subcommand {
             // Running nodes may have mapped a cache of the same name, so the new cache must replace it by a rename.
             Path work = Files.createTempDirectory(cache.getParent(), "prepare");
             try {
-                Files.move(train(work), cache, StandardCopyOption.ATOMIC_MOVE);
+                Path made = train(work);
+                if (!AotCache.of(jar).equals(cache)) {
+                    throw new IOException("the jar has changed meanwhile. Repeat the command.");
+                }
+                AotCache.install(made, cache);
             } finally {
                 delete(work);
             }
@@ -62,8 +65,8 @@ public final class PrepareCommand extends Subcommand {
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1", // the process ends before Java's second compiler pays off
                 "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-AOTRecordTraining", // with the profiles of this short run, Java would compile slower code for a
-                // warm node
+                // With the profiles of this short run, Java would compile slower code for a warm node.
+                "-XX:-AOTRecordTraining",
                 "-XX:-AOTAdapterCaching", // adapters are machine code, and an image may run on another processor
                 "-XX:AOTCacheOutput=" + cache,
                 "-cp",
