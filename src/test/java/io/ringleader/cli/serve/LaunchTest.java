@@ -93,6 +93,31 @@ class LaunchTest {
         assertThat(flags(700, List.of(flag), "--config cluster.toml")).contains("-Xmx512m");
     }
 
+    @ParameterizedTest
+    @CsvSource({"64, -Xms150m, 70", "256, -Xms412m, 79"})
+    void aSmallNodeCollectsOldGarbageEarly(int memoryMiB, String initial, int percent) {
+        assertThat(flags(LARGE_MIB, List.of(), "-m " + memoryMiB))
+                .contains(initial)
+                .endsWith("-XX:InitiatingHeapOccupancyPercent=" + percent);
+    }
+
+    @Test
+    void aLargeNodeCollectsAsUsual() {
+        assertThat(flags(LARGE_MIB, List.of(), "-m 257")).endsWith("-Xms256m");
+    }
+
+    @Test
+    void theInitialHeapOfASmallNodeFitsIntoItsContainer() {
+        assertThat(flags(300, List.of(), "-m 256")).endsWith("-Xms8m");
+    }
+
+    /** Java would not start with an initial heap below {@code -Xms}. */
+    @Test
+    void aSmallNodeAllowsALowInitialHeapOfTheUser() {
+        assertThat(flags(LARGE_MIB, List.of("-XX:InitialHeapSize=32m"), "-m 64"))
+                .endsWith("-Xms8m");
+    }
+
     @Test
     void aHeapOfTheUserWins() {
         assertThat(flags(LARGE_MIB, List.of("-Xmx2g"), "-m 64")).doesNotContain("-Xmx");
