@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Prints the peak resident memory of memcached and of a single node with the same -m, while 200 clients overfill the cache.
 # Each row has the median and the range of three runs. Arguments: seconds of load, then the values of -m.
+# OLD is the directory of another build, with its bin/ringleader, which then gets a row, too.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 seconds=$1
@@ -35,10 +36,11 @@ row() {
         measure "$@"
     done
     mapfile -t peaks < <(sort -n "$work/peaks")
-    printf '%-16s -m %-5s %5d MiB (%d–%d)\n' "$2" "$1" "${peaks[1]}" "${peaks[0]}" "${peaks[2]}"
+    printf '-m %-5s %5d MiB (%d–%d)  %s\n' "$1" "${peaks[1]}" "${peaks[0]}" "${peaks[2]}" "$2"
 }
 
 for mib; do
     row "$mib" memcached
+    [[ -z ${OLD:-} ]] || row "$mib" "$OLD/bin/ringleader" serve --cache-prefix '' --data "$work/data"
     row "$mib" bin/ringleader serve --cache-prefix '' --data "$work/data"
 done
