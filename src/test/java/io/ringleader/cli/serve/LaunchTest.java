@@ -94,7 +94,7 @@ class LaunchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"64, -Xms150m, 70", "256, -Xms412m, 79"})
+    @CsvSource({"64, -Xms237m, 45", "256, -Xms522m, 63"})
     void aSmallNodeCollectsOldGarbageEarly(int memoryMiB, String initial, int percent) {
         assertThat(flags(LARGE_MIB, List.of(), "-m " + memoryMiB))
                 .contains(initial)
@@ -103,11 +103,11 @@ class LaunchTest {
 
     @Test
     void aLargeNodeCollectsAsUsual() {
-        assertThat(flags(LARGE_MIB, List.of(), "-m 257")).endsWith("-Xms256m");
+        assertThat(flags(LARGE_MIB, List.of(), "-m 512")).endsWith("-Xms256m");
     }
 
     @Test
-    void theInitialHeapOfASmallNodeFitsIntoItsContainer() {
+    void aNodeInASmallContainerCollectsAsUsual() {
         assertThat(flags(300, List.of(), "-m 256")).endsWith("-Xms8m");
     }
 
