@@ -131,6 +131,17 @@ tests:
         exp_alerts:
           - exp_labels: { job: ringleader, instance: a, severity: warning }
             exp_annotations: { summary: "A hundredth of the fsyncs of a take 199ms or longer; writes wait for them." }
+  - interval: 1m
+    input_series:
+      - { series: 'ringleader_limp_seconds{job="ringleader", instance="a"}', values: "0 0.2x10" }
+      - { series: 'ringleader_limp_seconds{job="ringleader", instance="b"}', values: "0 0.2 0.2 0x8" }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: RingleaderNodeLimps, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: RingleaderNodeLimps
+        exp_alerts:
+          - exp_labels: { job: ringleader, instance: a, severity: warning }
+            exp_annotations: { summary: "a answers 200ms later than the other nodes, so they lead its partitions." }
   - interval: 15s
     input_series:
       - { series: 'ringleader_disk_hangs_seconds{job="ringleader", instance="a"}', values: "0 0 2+15x10" }

@@ -40,6 +40,7 @@ final class Site {
             case "/livez" -> ofNode(facts -> HttpReply.text(200, "alive"));
             case "/readyz" -> ofNode(facts -> unless(facts.trouble(), "ready"));
             case "/caughtupz" -> ofNode(facts -> unless(facts.filling(), "caught up"));
+            case "/fastz" -> ofNode(facts -> unless(facts.trouble().or(() -> limp(facts)), "fast"));
             case "/status.json" -> ofNode(Site::json);
             case "/metrics" ->
                 ofNode(facts -> metrics.of(
@@ -51,7 +52,7 @@ final class Site {
             default ->
                 HttpReply.text(
                         404,
-                        "There are only /, /metrics, /status.json, /livez, /readyz, /caughtupz, /events and /events/all.");
+                        "There are only /, /metrics, /status.json, /livez, /readyz, /caughtupz, /fastz, /events and /events/all.");
         };
     }
 
@@ -73,6 +74,12 @@ final class Site {
         queues.add(new NodeFacts.Queue(
                 "nodes", surroundings.peers().get().buffersInUseBytes(), others * limits.peerBacklogMaxBytes()));
         return facts.withQueues(queues);
+    }
+
+    private static Optional<String> limp(NodeFacts facts) {
+        return Optional.of(facts.limpMillis())
+                .filter(millis -> millis > 0)
+                .map(millis -> "this node limps: it answers " + millis + " ms later than the other nodes");
     }
 
     static HttpReply unless(Optional<String> obstacle, String good) {

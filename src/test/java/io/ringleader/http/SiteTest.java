@@ -2,6 +2,7 @@ package io.ringleader.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.status.NodeFacts;
 import io.ringleader.node.status.ReplicaFacts;
@@ -40,6 +41,20 @@ class SiteTest {
 
         assertThat(cluster.get(1, "/livez", 200)).isEqualTo("alive\n");
         assertThat(metric(1, "ringleader_disk_hangs_seconds")).isGreaterThan(1);
+    }
+
+    @Test
+    void aNodeThatLimpsIsReadyButNotFast() {
+        cluster.runMillis(2_000);
+        cluster.nodes().forEach(other -> cluster.world().delayLink(SimCluster.host(1), SimCluster.host(other), 100));
+        cluster.runMillis(4_000);
+
+        assertThat(cluster.get(1, "/fastz", 503))
+                .matches("this node limps: it answers \\d+ ms later than the other nodes\n");
+        assertThat(metric(1, "ringleader_limp_seconds")).isBetween(0.09, 0.11);
+        assertThat(cluster.get(1, "/readyz", 200)).isEqualTo("ready\n");
+        assertThat(cluster.get(1, "/caughtupz", 200)).isEqualTo("caught up\n");
+        assertThat(cluster.get(2, "/fastz", 200)).isEqualTo("fast\n");
     }
 
     @Test

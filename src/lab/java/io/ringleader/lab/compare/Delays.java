@@ -3,6 +3,7 @@ package io.ringleader.lab.compare;
 import io.ringleader.lab.common.Relays;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,13 +17,13 @@ final class Delays {
 
     private final long delayNanos;
     private final long syncNanos;
-    private final Relays relays = new Relays();
+    /** One for each server, in the order of the calls of {@link #fromAfar}. */
+    private final List<Relays> relays = new ArrayList<>();
 
     /** @param delayNanos of each link, each way */
     Delays(long delayNanos, long syncNanos) {
         this.delayNanos = delayNanos;
         this.syncNanos = syncNanos;
-        relays.delayBy(delayNanos);
     }
 
     static Delays none() {
@@ -37,7 +38,12 @@ final class Delays {
 
     /** Gives the delayed links another delay, while their connections stay open. */
     void changeLinks(long nanos) {
-        relays.delayBy(nanos);
+        relays.forEach(relay -> relay.delayBy(nanos));
+    }
+
+    /** Like {@link #changeLinks}, for the connections to one server. The first server has the index 0. */
+    void changeLink(int index, long nanos) {
+        relays.get(index).delayBy(nanos);
     }
 
     /** Returns a command that runs this command as the same process, but with delayed syncs. */
@@ -57,16 +63,20 @@ final class Delays {
         if (delayNanos == 0) {
             return server;
         }
-        return relays.add(new InetSocketAddress(server.getAddress(), server.getPort() + PORT_SHIFT), server);
+        Relays relay = new Relays();
+        relay.delayBy(delayNanos);
+        relays.add(relay);
+        return relay.add(new InetSocketAddress(server.getAddress(), server.getPort() + PORT_SHIFT), server);
     }
 
     /** Refuses connections to the address that was added last, as the host of a dead process does. */
     void refuseLast() throws IOException {
-        relays.refuseLast();
+        relays.getLast().refuseLast();
     }
 
     /** Accepts no more connections. Open connections end when their servers end. */
     void closeLinks() {
-        relays.close();
+        relays.forEach(Relays::close);
+        relays.clear();
     }
 }

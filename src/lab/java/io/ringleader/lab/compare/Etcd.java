@@ -78,6 +78,16 @@ final class Etcd extends Candidate {
         awaitHealth(); // after a long freeze, the nodes connect again
     }
 
+    /** Returns the place of the leader among the servers. */
+    int leaderIndex() throws IOException {
+        for (InetSocketAddress server : servers) {
+            if (send(request(server, "/metrics")).contains("\netcd_server_is_leader 1")) {
+                return servers.indexOf(server);
+            }
+        }
+        throw new IOException("etcd has no leader.");
+    }
+
     private void awaitHealth() throws IOException {
         for (InetSocketAddress server : servers) {
             await("it is healthy", () -> send(request(server, "/health")).contains("true"));

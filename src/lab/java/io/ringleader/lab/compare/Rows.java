@@ -68,6 +68,7 @@ final class Rows {
                     ColdStart.ROWS,
                     ThroughProxies.ROWS,
                     Pipelines.ROWS,
+                    SlowLeader.ROWS,
                     List.of(SimulatedScale.ROW))
             .flatMap(List::stream)
             .toList();

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,15 @@ class ZonedCluster extends Candidate {
             }
             return all == partitions() && most <= all / NODES + 1;
         });
+    }
+
+    /** Returns the place among the servers of the node that leads most partitions. */
+    int busiestLeaderIndex() throws IOException {
+        List<Integer> led = new ArrayList<>();
+        for (InetSocketAddress server : servers) {
+            led.add(Collections.frequency(stats(server, "raft").values(), "leader"));
+        }
+        return led.indexOf(Collections.max(led));
     }
 
     /** Waits until all nodes use the newest version of their protocol. */

@@ -149,6 +149,7 @@ public final class Inspection {
                 parts.env().clock().wallMillis(),
                 parts.readiness().trouble(),
                 filling(facts, disk),
+                parts.raft().slowNodes().ownMillis(),
                 parts.ownCluster().rings.ring().nodes().stream()
                         .map(RingRecord.Member::id)
                         .filter(node -> node != parts.self().id())

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param trouble why clients should use another node now; empty if they can use this node
  * @param filling why this node is not completely in use: its {@code trouble}, the replicas that do not vote yet or are
  *     not caught up, or a disk that is full or hangs; empty if there is no such reason
+ * @param limpMillis how much later this node answers than the other nodes; 0 unless it limps
  * @param others the other nodes
  * @param commands how many commands were answered since the start
  * @param cancelledWrites how many writes were cancelled since the start, because their clients had given up
@@ -39,6 +40,7 @@ public record NodeFacts(
         long wallMillis,
         Optional<String> trouble,
         Optional<String> filling,
+        int limpMillis,
         List<Other> others,
         List<ClientStats.Commands> commands,
         long cancelledWrites,
@@ -66,6 +68,7 @@ public record NodeFacts(
                 wallMillis,
                 trouble,
                 filling,
+                limpMillis,
                 others,
                 commands,
                 cancelledWrites,

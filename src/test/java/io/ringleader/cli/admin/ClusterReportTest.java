@@ -311,6 +311,14 @@ class ClusterReportTest {
     }
 
     @Test
+    void aNodeThatLimpsIsReportedButLeavesTheClusterWell() {
+        ReportDraft slow = with(second, Map.of("limp_millis", "200"));
+
+        assertThat(print(leaderOfThree(), slow, third)).contains("up, but limps: it answers 200 ms later");
+        assertThat(isWell(leaderOfThree(), slow, third)).isTrue();
+    }
+
+    @Test
     void aFullOrHangingDiskIsReported() {
         Map<String, String> full = Map.of("disk_full", "1", "disk_usable_bytes", "5000000");
         Map<String, String> hangs = Map.of("disk_hangs_millis", "1700");

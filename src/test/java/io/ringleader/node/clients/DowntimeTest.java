@@ -140,6 +140,7 @@ class DowntimeTest {
         cluster.runMillis(MINUTE_MILLIS);
         cluster.heal();
         followers.forEach(cluster::start);
+        cluster.runMillis(600); // the longest election timeout, so that the result does not depend on a random timer
         cluster.awaitLeaders();
         assertThat(secondsLeft()).isBetween(536L, 540L);
     }

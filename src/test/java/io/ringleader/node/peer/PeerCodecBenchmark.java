@@ -7,6 +7,7 @@ import io.ringleader.net.peer.LogEnd;
 import io.ringleader.node.apply.CacheMessage;
 import io.ringleader.node.cluster.Cluster;
 import io.ringleader.node.cluster.ClusterBootstrap;
+import io.ringleader.node.replica.Echo;
 import io.ringleader.node.replica.Health;
 import io.ringleader.node.replica.LeaseNote;
 import io.ringleader.node.replica.MemoryShares;
@@ -101,6 +102,9 @@ public class PeerCodecBenchmark {
         public void onHealth(int node, Health health) {
             throw new IllegalStateException("Nobody leaves.");
         }
+
+        @Override
+        public void onEcho(int node, Echo echo) {}
 
         @Override
         public void onClocks(int node, long wallMillis) {

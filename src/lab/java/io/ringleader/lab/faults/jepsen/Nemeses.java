@@ -30,6 +30,7 @@ final class Nemeses {
 
     private static final Duration LEADER_PATIENCE = Duration.ofSeconds(20);
     private static final int SHORT_PAUSE_MILLIS = 600;
+    private static final int LIMP_PAUSE_MILLIS = 300;
     private static final int LOSS_PERCENT_MIN = 10;
     private static final int LOSS_PERCENT_SPAN = 40;
 
@@ -51,6 +52,7 @@ final class Nemeses {
                 (cluster, random) -> new Attack("one-machine", List.of(onOneMachine(cluster, random)), false)));
         all.add(new Nemesis(Repartitions.NAME, 4, 3, Set.of(), new Repartitions(6, Nemeses::kill)));
         all.add(new Nemesis("one-group", 3, 3, Set.of(), new Repartitions(1, Nemeses::kill)));
+        all.add(new Nemesis("limp", Nemeses::limp));
         all.add(new Nemesis(
                 Membership.NAME,
                 Membership.NODES,
@@ -153,6 +155,16 @@ final class Nemeses {
     private static Attack shortPause(NamespaceCluster cluster, Random random) {
         List<Fault> faults = pause(cluster, random).faults();
         return new Attack("short-pause", faults, false, hold -> Duration.ofMillis(hold.nextInt(SHORT_PAUSE_MILLIS)));
+    }
+
+    /**
+     * The node that leads most partitions stands still for about half of the time. Each pause is too short for an election, so the
+     * followers must desert the node. Delayed links would need the kernel's netem.
+     */
+    private static Attack limp(NamespaceCluster cluster, Random random) {
+        Fault pauses = new Fault.Starved(leader(cluster), 50 + random.nextInt(100), LIMP_PAUSE_MILLIS);
+        return new Attack(
+                "limp", List.of(pauses), false, hold -> Nemesis.hold(hold).multipliedBy(2));
     }
 
     /** Loses packets on all links of two nodes. */

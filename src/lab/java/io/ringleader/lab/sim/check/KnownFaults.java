@@ -21,12 +21,11 @@ public final class KnownFaults {
     /** Throws a failure of liveness with this message, unless a known fault explains the delay. */
     void failUnlessKnown(Delay delay, String what) {
         KnownFault fault = Arrays.stream(KnownFault.values())
-                .filter(each -> each.explains(delay, scene))
+                .filter(each -> each.explains(delay))
                 .findFirst()
                 .orElseThrow(() -> scene.cluster().failure(FailureKind.LIVENESS, what));
         scene.cluster().note("known fault, " + fault + ": " + what);
         met.add(fault);
-        fault.relieve(delay, scene);
     }
 
     public Set<KnownFault> met() {

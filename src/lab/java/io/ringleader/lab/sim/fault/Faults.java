@@ -144,6 +144,11 @@ public final class Faults {
         planned.add(new Planned(LinkFaults.NARROW, millis / 4));
     }
 
+    /** Adds delays that grow slowly. */
+    public void addGrowingDelays(long millis) {
+        planned.add(new Planned(LinkFaults.GROWING_DELAY, millis / 3));
+    }
+
     /** Adds a few kinds of faults of proxies. Each kind happens a few times within this time. */
     public void addFaultsOfProxies(Random random, long millis, boolean lacksIds) {
         if (lacksIds) {
@@ -156,7 +161,7 @@ public final class Faults {
 
     /** Returns the names under which {@link Coverage} counts the kinds of faults. */
     public static List<String> expectedCoverage() {
-        return Stream.of(ALL, ProxyFaults.ALL, List.of(LinkFaults.NARROW))
+        return Stream.of(ALL, ProxyFaults.ALL, List.of(LinkFaults.NARROW, LinkFaults.GROWING_DELAY))
                 .flatMap(List::stream)
                 .map(fault -> PREFIX + fault.name())
                 .toList();

@@ -4,23 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ringleader.lab.sim.ClusterOptions;
-import io.ringleader.lab.sim.Coverage;
 import io.ringleader.lab.sim.FailureKind;
 import io.ringleader.lab.sim.SimCluster;
 import io.ringleader.lab.sim.SimulationFailure;
 import io.ringleader.lab.sim.TextClient;
-import io.ringleader.lab.sim.fault.Faults;
-import io.ringleader.lab.sim.fault.Hit;
 import io.ringleader.lab.sim.fault.Scene;
-import io.ringleader.lab.sim.fault.Trouble;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,7 +22,6 @@ class KnownFaultsTest {
     private final SimCluster cluster =
             new SimCluster(1, new ClusterOptions()).start().awaitLeaders();
     private final Scene scene = new Scene(cluster);
-    private final Faults faults = Faults.none(new Random(1));
     private final KnownFaults known = new KnownFaults(scene);
     private final Answers answers = new Answers(scene, known, new Answers.Load(true, 0, false, 1), node -> {});
     private final TextClient.Listener judge = answers.at(1);
@@ -151,77 +139,5 @@ class KnownFaultsTest {
         writePiece(1, 1);
 
         requireFailure(FailureKind.SAFETY, () -> answerAfter(2, "SERVER_ERROR out of memory"));
-    }
-
-    // ---- the slow leader
-
-    /** Makes a link slow, and returns a partition whose leader is at one end. */
-    private int slowDownALeader() {
-        faults.addNarrowLinks(1_000_000_000);
-        faults.begin(scene, new Coverage());
-        faults.strikeForEver();
-        return IntStream.range(0, cluster.config().partitions())
-                .filter(each -> scene.harm().getFirst().nodes.contains(cluster.leaderOf(each)))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private Set<Integer> followersOf(int partition) {
-        return cluster.nodes().stream()
-                .filter(node -> node != cluster.leaderOf(partition))
-                .collect(Collectors.toSet());
-    }
-
-    private void reportOutage(int partition, Set<Integer> core, String answer) {
-        known.failUnlessKnown(
-                new Delay.NoService(core, Map.of(partition, cluster.leaderOf(partition)), List.of(answer)),
-                "No service");
-    }
-
-    @Test
-    void timeoutsOfALeaderWithSlowLinksAreAKnownFaultAndTheRunGoesOnWithFastLinks() {
-        int partition = slowDownALeader();
-        reportOutage(partition, followersOf(partition), TIMED_OUT);
-
-        assertThat(known.met()).containsExactly(KnownFault.SLOW_LEADER);
-        assertThat(scene.harm()).isEmpty();
-    }
-
-    @Tag("check")
-    @Test
-    void theCheckOfProgressMeetsARealSlowLeaderAndThenSeesProgress() {
-        slowDownALeader();
-        Hit hit = scene.harm().getFirst().hit;
-        while (scene.harm().stream().map(link -> link.nodes).distinct().count() < 2) {
-            faults.strikeForEver(hit.fault(), List.of(hit.node()));
-        }
-        // The probes are the only load, so the links must be narrower than in a run.
-        for (Trouble link : scene.harm()) {
-            cluster.world()
-                    .limitLink(SimCluster.host(link.nodes.getFirst()), SimCluster.host(link.nodes.getLast()), 25_000);
-        }
-
-        new Progress(scene, known, 0, true, () -> {}).healCore();
-
-        assertThat(known.met()).containsExactly(KnownFault.SLOW_LEADER);
-    }
-
-    @Test
-    void timeoutsOfALeaderWithFastLinksFailTheRun() {
-        requireFailure(FailureKind.LIVENESS, () -> reportOutage(0, followersOf(0), TIMED_OUT));
-    }
-
-    @Test
-    void timeoutsOfALeaderInTheHealthyMajorityFailTheRun() {
-        int partition = slowDownALeader();
-
-        requireFailure(FailureKind.LIVENESS, () -> reportOutage(partition, Set.copyOf(cluster.nodes()), TIMED_OUT));
-    }
-
-    @Test
-    void aSlowLeaderExplainsNoOtherError() {
-        int partition = slowDownALeader();
-
-        requireFailure(FailureKind.LIVENESS, () -> reportOutage(partition, followersOf(partition), "ERROR"));
     }
 }
