@@ -65,7 +65,13 @@ class SlowClusterTest {
 
     @Test
     void nodesThatAllStallAtRandomKeepTheirLeaders() {
-        requireService(new SlowCluster(STALLS, false));
+        SlowCluster stalls = new SlowCluster(STALLS, false);
+        requireService(stalls);
+        // A single seed may have few elections by luck.
+        for (long seed = SEED + 1; seed <= SEED + 3; seed++) {
+            start(seed);
+            stalls.requireFewTerms(cluster, faults);
+        }
     }
 
     @Test
