@@ -33,6 +33,10 @@ final class Desertion {
     private long leader = HardState.NOBODY;
     private long term;
     private long untilNanos = Long.MIN_VALUE;
+    /** The last leader that has limped. */
+    private int limped = ServerIds.NO_NODE;
+    /** Whether another node has led since {@link #limped}, without limping. */
+    private boolean hadSoundSuccessor;
 
     Desertion(PartitionGroup group, HealthReports health, EarlyElection earlyElection, RaftTimes times) {
         this.group = group;
@@ -56,6 +60,7 @@ final class Desertion {
 
     private boolean check(boolean joins, long nowNanos) {
         int millis = health.limpMillis(group.leader(), group, nowNanos);
+        noteRelapse(group.leader(), millis > 0);
         if (millis == 0 || isOn(nowNanos) || !raft.isVoter() || !hasBetterVoter(nowNanos)) {
             return false;
         }
@@ -70,6 +75,20 @@ final class Desertion {
         untilNanos = nowNanos + IGNORED_TIMEOUTS * timeoutNanos;
         earlyElection.campaignInTurn(nowNanos);
         return true;
+    }
+
+    /** If only one node limps again and again, load is not the cause. Then the node's probation prevents flapping, and no pause is needed. */
+    private void noteRelapse(int leading, boolean limps) {
+        if (!limps) {
+            hadSoundSuccessor |= leading != ServerIds.NO_NODE && leading != limped;
+            return;
+        }
+        if (leading == limped && hadSoundSuccessor) {
+            usual.endPause();
+            terrible.endPause();
+        }
+        limped = leading;
+        hadSoundSuccessor = false;
     }
 
     private boolean hasBetterVoter(long nowNanos) {

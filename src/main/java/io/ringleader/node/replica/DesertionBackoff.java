@@ -24,6 +24,10 @@ final class DesertionBackoff {
         this.memoryTimeouts = memoryTimeouts;
     }
 
+    void endPause() {
+        pauseTimeouts = 0;
+    }
+
     /** Called repeatedly while the leader limps. Returns whether the pause is over, and then begins the next pause. */
     boolean tryToDesert(long nowNanos) {
         pauseTimeouts = nowNanos - limpedNanos < memoryTimeouts * timeoutNanos ? pauseTimeouts : 0;

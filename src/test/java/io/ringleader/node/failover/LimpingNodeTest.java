@@ -117,6 +117,36 @@ class LimpingNodeTest {
     }
 
     @Test
+    void aNodeThatRelapsesLosesItsPartitionEachTime() {
+        start(options -> options.useDefaults(1L << 30));
+        for (int relapse = 0; relapse < 4; relapse++) {
+            delayLinksOf(first, 0);
+            cluster.runUntil(() -> cluster.leaderOf(0) == first, 120_000, "the healed node leads");
+            delayLinksOf(first, 20);
+            awaitLeaderOtherThan(first);
+        }
+    }
+
+    @Test
+    void followersKeepTheirReadLeasesWhileASlowLeaderStays() {
+        start(options -> {
+            options.reads = new ReadPolicy(ReadPolicy.Mode.LOCAL, 10);
+            options.reluctant = List.of(2, 3);
+        });
+        TextClient reader = cluster.client(2);
+        delayLinksOf(1, 7); // with a longer delay, each lease would end before it arrives
+        for (int i = 0; i < 200; i++) {
+            reader.value("key");
+            cluster.runMillis(20);
+        }
+        long beganMillis = cluster.nowMillis();
+        reader.value("key");
+
+        assertThat(cluster.nowMillis() - beganMillis).isLessThan(2 * 7);
+        assertThat(cluster.facts(1).limpMillis()).isPositive();
+    }
+
+    @Test
     void aLeaderIsReplacedIfItsOnlyQuorumIsSlow() {
         start(_ -> {});
         int cutOff = cluster.otherThan(first);
@@ -195,6 +225,23 @@ class LimpingNodeTest {
         delayLinksOf(first, 50);
         delayLinksOf(cluster.otherThan(first), 80);
         cluster.runMillis(6_000);
+
+        assertThat(term()).isEqualTo(term);
+    }
+
+    @Test
+    void theReplicasOfAHotKeyDoNotLimpBesideIdleNodes() {
+        start(options -> {
+            options.nodes = 5;
+            options.partitions = 16;
+        });
+        cluster.nodes().forEach(node -> cluster.syncDelay(node, 20));
+        TextClient writer = cluster.client(first);
+        long term = term();
+        for (long endMillis = cluster.nowMillis() + 5_000; cluster.nowMillis() < endMillis; ) {
+            millisOfSet(writer, 0);
+            assertThat(cluster.nodes()).allMatch(node -> cluster.facts(node).limpMillis() == 0);
+        }
 
         assertThat(term()).isEqualTo(term);
     }
