@@ -30,8 +30,9 @@ build_releases "$@" &
 releases=$!
 make --no-print-directory lint-scripts lint-chart &
 linters=$!
-make --no-print-directory lint-java
+# The page comes first, because its profile has other libraries, and Maven compiles everything again after such a change.
 build_play
+make --no-print-directory lint-java
 wait "$linters"
 wait "$releases"
 echo "The preparation took $SECONDS s."
