@@ -59,6 +59,9 @@ class NewJarIT {
         Files.copy(Path.of("pom.xml"), project.resolve("pom.xml"));
         Path raft = Files.createDirectories(project.resolve("src/main/java/io/ringleader/raft"));
         Files.writeString(raft.resolve("Empty.java"), "package io.ringleader.raft; class Empty {}");
+        Path step = Path.of("src/lab/java/io/ringleader/lab/packaging/ModernClasses.java"); // the build runs it
+        Files.copy(
+                step, Files.createDirectories(project.resolve(step.getParent())).resolve(step.getFileName()));
         Files.writeString(project.resolve("src/main/commit"), "none");
         Path target = Files.createDirectory(project.resolve("target"));
         List<String> jars = List.of("ringleader.jar", "ringleader-raft.jar", "ringleader-embedded.jar");
