@@ -76,10 +76,9 @@ class MissedRepartitionTest {
     void revertedNodesServeNothingAfterARepartitionThatChangedNoPartition() throws InterruptedException {
         String key = cluster.strayKey();
         Runnable revert = cluster.snapshot(2, 3);
-        cluster.before(CLOSE, () -> {
-            cluster.set(1, key, "late");
-            cluster.runMillis(1_000); // node 1 learns that the other logs have grown, which is its only evidence
-        });
+        cluster.set(1, "newer", "lost");
+        cluster.runMillis(12_000); // node 1 saves that the other logs have grown, which is its only evidence
+        cluster.before(CLOSE, () -> cluster.set(1, key, "late"));
         assertThat(cluster.repartition(new Closure(4, true)).ring().hasPartitionKeys())
                 .isFalse();
         revert.run();

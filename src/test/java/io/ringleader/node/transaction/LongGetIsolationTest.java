@@ -114,7 +114,9 @@ class LongGetIsolationTest {
         Supplier<String> answer = () -> reader.text().substring(from);
         reader.says(library.request.apply(keys));
         cluster.runUntil(
-                () -> answer.get().endsWith(library.lastAnswer) || answer.get().contains("SERVER_ERROR"),
+                () -> answer.get().endsWith(library.lastAnswer)
+                        || (answer.get().contains("SERVER_ERROR")
+                                && answer.get().endsWith("\r\n")),
                 10_000,
                 "all is answered");
         return answer.get();
