@@ -64,6 +64,11 @@ final class Desertion {
         if (millis == 0 || isOn(nowNanos) || !raft.isVoter() || !hasBetterVoter(nowNanos)) {
             return false;
         }
+        // Suppose all disks are slow, and a third voter is cut off from the leader: that voter is idle, so it only
+        // seems fast.
+        if (!health.own().hasFastDisk() && !raft.isLeader() && !health.hasFastDisk(group.leader(), nowNanos)) {
+            return false;
+        }
         boolean isDue = usual.tryToDesert(nowNanos);
         isDue |= health.slow.isTerrible(millis) && terrible.tryToDesert(nowNanos);
         if (raft.isLeader() || !(isDue || joins)) {
