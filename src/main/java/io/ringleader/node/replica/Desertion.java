@@ -27,7 +27,7 @@ final class Desertion {
     private final EarlyElection earlyElection;
     private final long timeoutNanos;
     private final DesertionBackoff usual;
-    /** A terrible lag stops the service, so it does not wait for the pause that smaller lags have caused. */
+    /** Lags of an election timeout or more have their own pause, because clients cannot wait until the usual pause ends. */
     private final DesertionBackoff terrible;
 
     private long leader = HardState.NOBODY;
