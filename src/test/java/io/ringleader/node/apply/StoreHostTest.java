@@ -78,13 +78,44 @@ class StoreHostTest {
     /** Sets 40 items of 10 KB, each in an entry of its own. */
     private void fill(long firstIndex) {
         for (int i = 0; i < 40; i++) {
-            byte[] batch = Command.batch(1, 1, firstIndex + i, List.of(Command.set("k" + i, "v".repeat(10_000))));
-            byte[] payload = CommandBatch.stamp(batch, 0, batch.length, world.wallMillis(), 1 << 30, 10_000);
-            Entry entry = new Entry(firstIndex + i, 1, EntryType.COMMANDS, payload);
-            storeLoop.execute(() -> host.apply(
-                    0, List.of(new Committed(entry, null)), new PartitionTimes.Stamp(0, host.times.passedMillis())));
-            world.runMillis(1);
+            applyLarge(firstIndex + i, Command.set("k" + i, "v".repeat(10_000)));
         }
+    }
+
+    private void applyLarge(long index, Command command) {
+        byte[] batch = Command.batch(1, 1, index, List.of(command));
+        byte[] payload = CommandBatch.stamp(batch, 0, batch.length, world.wallMillis(), 1 << 30, 10_000);
+        Entry entry = new Entry(index, 1, EntryType.COMMANDS, payload);
+        storeLoop.execute(() -> host.apply(
+                0, List.of(new Committed(entry, null)), new PartitionTimes.Stamp(0, host.times.passedMillis())));
+        world.runMillis(1);
+    }
+
+    private long reportedHeapBytes() {
+        long[] bytes = new long[1];
+        host.heap.whenUsed(used -> bytes[0] = used);
+        host.heap.reportSizes();
+        return bytes[0];
+    }
+
+    @Test
+    void thePartitionsShareHalfOfTheFreeHeapForSparePages() {
+        long limit = 64 << 20;
+        ItemHeap heap = ItemHeap.unlimited();
+        host.heap.limit(limit, heap);
+        host.add(0);
+        host.add(1);
+        host.heap.reportSizes(); // grants the loan
+        applyLarge(1, Command.set("k", "v".repeat(10_000)));
+        applyLarge(2, Command.delete("k")); // the emptied page borrows 9 KB
+        long withSparePage = reportedHeapBytes();
+        ItemHeap.Loading loading = heap.beginToLoad();
+
+        loading.onLoaded(limit - withSparePage - 31_000, 0); // 40 KB are free, so each partition gets 10 KB
+        assertThat(reportedHeapBytes()).isEqualTo(withSparePage);
+
+        loading.onLoaded(limit - withSparePage - 21_000, 0); // now each partition gets 7.5 KB
+        assertThat(withSparePage - reportedHeapBytes()).isBetween(8_500L, 9_500L);
     }
 
     @Test
