@@ -36,7 +36,7 @@ row() {
         measure "$@"
     done
     mapfile -t peaks < <(sort -n "$work/peaks")
-    printf '-m %-5s %5d MiB (%d–%d)  %s\n' "$1" "${peaks[1]}" "${peaks[0]}" "${peaks[2]}" "$2"
+    printf -- '-m %-5s %5d MiB (%d–%d)  %s\n' "$1" "${peaks[1]}" "${peaks[0]}" "${peaks[2]}" "$2"
 }
 
 for mib; do
