@@ -8,6 +8,7 @@ import io.ringleader.memcached.Administration;
 import io.ringleader.memcached.Replies;
 import io.ringleader.node.apply.AwaitedHolds;
 import io.ringleader.node.apply.StoreHost;
+import io.ringleader.node.persist.SnapshotWriting;
 import io.ringleader.store.CaptureItems;
 import io.ringleader.store.SnapshotCapture;
 import io.ringleader.store.command.ByteWriter;
@@ -28,6 +29,7 @@ final class PartitionDump implements KeyListSource {
     private static final byte[] NO_MEMORY = line("SERVER_ERROR " + UnreadPages.Revoked.ANSWER);
 
     private static final int PIECE_BYTES = 256 << 10;
+    private static final int CATCH_UP_BYTES = 2 * SnapshotWriting.PIECE_BYTES;
     private static final long FLUSH_SPREAD_MILLIS = 1_000L * TransactionHolds.FLUSH_SPREAD_SECONDS;
 
     private record Piece(byte[] bytes, byte[] end) {}
@@ -211,6 +213,15 @@ final class PartitionDump implements KeyListSource {
         return Marks.size("bytes of a piece of a backup", 64, PIECE_BYTES);
     }
 
+    /**
+     * A backup that lags behind the writes gets larger pieces, because it takes turns with a snapshot on the snapshot loop, and the
+     * writes slow down only to the pace of that snapshot. A large piece frees old versions, so it needs little more memory.
+     */
+    private int itemPieceBytes() {
+        long catchUpBytes = Math.min(capture.pages.costBytes() / 2, CATCH_UP_BYTES);
+        return catchUpBytes > PIECE_BYTES ? (int) catchUpBytes : pieceBytes();
+    }
+
     private void writePiece(Taker taker) {
         if (isOfState) {
             byte[] piece = state.next(pieceBytes());
@@ -220,7 +231,8 @@ final class PartitionDump implements KeyListSource {
         ByteWriter records = new ByteWriter();
         long aheadMillis = store.times.aheadOfWallMillis(partition);
         Item item = null;
-        while (records.length() < pieceBytes() && (item = items.next()) != null) {
+        int wantedBytes = itemPieceBytes();
+        while (records.length() < wantedBytes && (item = items.next()) != null) {
             if (onlyKeys) {
                 KeyRecord.write(item, aheadMillis, records);
             } else {

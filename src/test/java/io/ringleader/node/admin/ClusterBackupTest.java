@@ -9,6 +9,7 @@ import io.ringleader.lab.sim.Terminal;
 import io.ringleader.lab.sim.TextClient;
 import io.ringleader.node.Bank;
 import io.ringleader.node.OneThreadCluster;
+import io.ringleader.node.RawClient;
 import io.ringleader.store.item.ItemRecord;
 import java.io.ByteArrayInputStream;
 import java.io.PrintWriter;
@@ -19,8 +20,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how nodes answer {@code ringleader backup}. */
 class ClusterBackupTest {
@@ -87,6 +91,37 @@ class ClusterBackupTest {
         } else {
             cluster.world().after(1, () -> afterCommit(cluster, index, task));
         }
+    }
+
+    /** Each piece waits for a piece of a snapshot, so small pieces could never catch up. */
+    @ParameterizedTest
+    @CsvSource({"0, 200000, 400000", "80, 2000000, 2200000"})
+    void onlyABackupThatLagsBehindTheWritesGetsLargePieces(int overwritten, int leastBytes, int mostBytes) {
+        OneThreadCluster cluster = running(1, options -> {
+            options.useDefaults(1L << 30);
+            options.partitions = 1;
+        });
+        int leader = cluster.leaderOf(0);
+        for (int key = 0; key < 80; key++) {
+            cluster.set(leader, "key" + key, "a".repeat(100_000));
+        }
+        assertThat(cluster.client(leader).ask(HOLD + 2_000)).isEqualTo("OK");
+        RawClient reader = new RawClient(cluster, leader, "backup 0 77 lenient\r\n");
+        cluster.runUntil(() -> !reader.text().isEmpty(), 1_000, "the answer begins");
+        reader.setReading(false);
+        for (int key = 0; key < overwritten; key++) {
+            cluster.set(leader, "key" + key, "b".repeat(100_000));
+        }
+        reader.setReading(true);
+        cluster.runUntil(() -> reader.text().endsWith("END\r\n"), 10_000, "the answer ends");
+
+        int largestBytes = Pattern.compile("ITEMS (\\d+)\r\n")
+                .matcher(reader.text())
+                .results()
+                .mapToInt(line -> Integer.parseInt(line.group(1)))
+                .max()
+                .orElseThrow();
+        assertThat(largestBytes).isBetween(leastBytes, mostBytes);
     }
 
     @Test
