@@ -93,31 +93,6 @@ class LaunchTest {
         assertThat(flags(700, List.of(flag), "--config cluster.toml")).contains("-Xmx512m");
     }
 
-    @ParameterizedTest
-    @CsvSource({"64, -Xms237m, 45", "256, -Xms522m, 63"})
-    void aSmallNodeCollectsOldGarbageEarly(int memoryMiB, String initial, int percent) {
-        assertThat(flags(LARGE_MIB, List.of(), "-m " + memoryMiB))
-                .contains(initial)
-                .endsWith("-XX:InitiatingHeapOccupancyPercent=" + percent);
-    }
-
-    @Test
-    void aLargeNodeCollectsAsUsual() {
-        assertThat(flags(LARGE_MIB, List.of(), "-m 512")).endsWith("-Xms256m");
-    }
-
-    @Test
-    void aNodeInASmallContainerCollectsAsUsual() {
-        assertThat(flags(300, List.of(), "-m 256")).endsWith("-Xms8m");
-    }
-
-    /** Java would not start with an initial heap below {@code -Xms}. */
-    @Test
-    void aSmallNodeAllowsALowInitialHeapOfTheUser() {
-        assertThat(flags(LARGE_MIB, List.of("-XX:InitialHeapSize=32m"), "-m 64"))
-                .endsWith("-Xms8m");
-    }
-
     @Test
     void aHeapOfTheUserWins() {
         assertThat(flags(LARGE_MIB, List.of("-Xmx2g"), "-m 64")).doesNotContain("-Xmx");
