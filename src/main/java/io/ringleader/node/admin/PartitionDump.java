@@ -215,10 +215,12 @@ final class PartitionDump implements KeyListSource {
 
     /**
      * A backup that lags behind the writes gets larger pieces, because it takes turns with a snapshot on the snapshot loop, and the
-     * writes slow down only to the pace of that snapshot. A large piece frees old versions, so it needs little more memory.
+     * writes slow down only to the pace of that snapshot. No budget counts a piece, and each partition may have one that
+     * waits for its reader. So the pieces stay small with a small heap, or with many partitions.
      */
     private int itemPieceBytes() {
-        long catchUpBytes = Math.min(capture.pages.costBytes() / 2, CATCH_UP_BYTES);
+        long mostBytes = Math.min(store.heap.reserveBytes() / 2, CATCH_UP_BYTES / Math.ceilDiv(store.partitions, 16));
+        long catchUpBytes = Math.min(capture.pages.costBytes() / 2, mostBytes);
         return catchUpBytes > PIECE_BYTES ? (int) catchUpBytes : pieceBytes();
     }
 
