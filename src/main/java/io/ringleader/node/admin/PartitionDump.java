@@ -30,6 +30,7 @@ final class PartitionDump implements KeyListSource {
 
     private static final int PIECE_BYTES = 256 << 10;
     private static final int CATCH_UP_BYTES = 2 * SnapshotWriting.PIECE_BYTES;
+    private static final int ALL_CATCH_UP_BYTES = 16 * CATCH_UP_BYTES;
     private static final long FLUSH_SPREAD_MILLIS = 1_000L * TransactionHolds.FLUSH_SPREAD_SECONDS;
 
     private record Piece(byte[] bytes, byte[] end) {}
@@ -213,15 +214,23 @@ final class PartitionDump implements KeyListSource {
         return Marks.size("bytes of a piece of a backup", 64, PIECE_BYTES);
     }
 
-    /**
-     * A backup that lags behind the writes gets larger pieces, because it takes turns with a snapshot on the snapshot loop, and the
-     * writes slow down only to the pace of that snapshot. No budget counts a piece, and each partition may have one that
-     * waits for its reader. So the pieces stay small with a small heap, or with many partitions.
-     */
     private int itemPieceBytes() {
-        long mostBytes = Math.min(store.heap.reserveBytes() / 2, CATCH_UP_BYTES / Math.ceilDiv(store.partitions, 16));
-        long catchUpBytes = Math.min(capture.pages.costBytes() / 2, mostBytes);
+        long catchUpBytes = catchUpBytes(capture.pages.costBytes(), store.heap.reserveBytes(), store.partitions);
         return catchUpBytes > PIECE_BYTES ? (int) catchUpBytes : pieceBytes();
+    }
+
+    /**
+     * Returns how large a piece of a lagging backup may be. A backup and a snapshot write their pieces in turn, and clients may write
+     * as fast as the snapshot. So a backup catches up only if its pieces are larger than the snapshot's pieces.
+     *
+     * <p>No budget counts a piece, so a piece is limited to half of the reserve. Each partition may have one piece that waits for the
+     * reader, so the partitions share {@link #ALL_CATCH_UP_BYTES}.
+     *
+     * @param lagBytes the memory of overwritten pages that only this backup still needs
+     */
+    static long catchUpBytes(long lagBytes, long reserveBytes, int partitions) {
+        long mostBytes = Math.min(CATCH_UP_BYTES, ALL_CATCH_UP_BYTES / partitions);
+        return Math.min(Math.min(lagBytes, reserveBytes) / 2, mostBytes);
     }
 
     private void writePiece(Taker taker) {

@@ -124,6 +124,14 @@ class ClusterBackupTest {
         assertThat(largestBytes).isBetween(leastBytes, mostBytes);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1000000, 1, 500000", "100000000, 16, 2097152", "100000000, 64, 524288"})
+    void thePiecesOfALaggingBackupStaySmallWithASmallHeapOrManyPartitions(
+            long reserveBytes, int partitions, long bytes) {
+        assertThat(PartitionDump.catchUpBytes(1L << 30, reserveBytes, partitions))
+                .isEqualTo(bytes);
+    }
+
     @Test
     void aPartitionIsReadOnlyDuringAHold() {
         OneThreadCluster cluster = running(2).withLatency();
