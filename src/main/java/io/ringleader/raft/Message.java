@@ -36,10 +36,20 @@ public sealed interface Message {
      * shorter.
      */
     default boolean waitsForDisk() {
-        return this instanceof RequestVote
-                || this instanceof VoteReply
-                || this instanceof AppendReply
-                || (this instanceof SnapshotReply reply && reply.installed());
+        return switch (this) {
+            case RequestVote _, VoteReply _, AppendReply _ -> true;
+            case SnapshotReply reply -> reply.installed();
+            case PreVote _,
+                    PreVoteReply _,
+                    AppendEntries _,
+                    Heartbeat _,
+                    HeartbeatReply _,
+                    ReadIndex _,
+                    ReadIndexReply _,
+                    InstallSnapshot _,
+                    TimeoutNow _,
+                    Removed _ -> false;
+        };
     }
 
     /**

@@ -40,7 +40,7 @@ class MainTest extends CommandHarness {
 
         List<String> lines = Files.readAllLines(trace);
         assertThat(lines.get(1)).contains(" run seed=3 ");
-        assertThat(Files.readString(page)).contains(lines.get(lines.size() - 1));
+        assertThat(Files.readString(page)).contains(lines.getLast());
     }
 
     @Test

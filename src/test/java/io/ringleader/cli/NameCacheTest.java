@@ -31,7 +31,7 @@ class NameCacheTest {
                 .redirectErrorStream(true)
                 .start();
         List<String> lines = program.inputReader().lines().toList();
-        assertThat(Long.parseLong(lines.get(lines.size() - 1))).isBetween(2_000L, 9_999L);
+        assertThat(Long.parseLong(lines.getLast())).isBetween(2_000L, 9_999L);
     }
 
     /** Runs the program. At its end, gives a name a new address, and prints after how many milliseconds Java sees the address. */

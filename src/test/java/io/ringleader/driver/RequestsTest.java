@@ -279,7 +279,7 @@ class RequestsTest {
         burst(heartbeat(2, 1, 0));
         burst(heartbeat(3, 2, 0));
         burst();
-        long ask = ((Message.ReadIndex) messages.get(messages.size() - 1)).ask();
+        long ask = ((Message.ReadIndex) messages.getLast()).ask();
         burst(new Message.ReadIndexReply(3, 1, 2, ask, 0));
 
         assertThat(read.result).isCompleted();
@@ -305,7 +305,7 @@ class RequestsTest {
     }
 
     private void answerLastReadIndex() throws Exception {
-        long ask = ((Message.ReadIndex) messages.get(messages.size() - 1)).ask();
+        long ask = ((Message.ReadIndex) messages.getLast()).ask();
         burst(new Message.ReadIndexReply(2, 1, 1, ask, 0));
         burst();
     }
@@ -323,7 +323,7 @@ class RequestsTest {
     }
 
     private Frame.Forward lastForward() {
-        return (Frame.Forward) frames.get(frames.size() - 1);
+        return (Frame.Forward) frames.getLast();
     }
 
     private void commitSecondEntryInTerm2() throws Exception {

@@ -49,7 +49,7 @@ enum Difference {
      * {@link #CAS_IDS_GROW}.
      */
     static boolean endsPacket(List<String> commands, String next) {
-        if (!commands.isEmpty() && hasBadData(commands.get(commands.size() - 1))) {
+        if (!commands.isEmpty() && hasBadData(commands.getLast())) {
             return true;
         }
         return ARITHMETIC.matcher(next.replace("\\|", "")).find()

@@ -307,10 +307,7 @@ final class ProcessCluster {
                 List<Map<String, String>> digests = new ArrayList<>();
                 for (ProcessNode node : nodes) {
                     digests.add(node.stats("digests"));
-                    last.append(node)
-                            .append(' ')
-                            .append(digests.get(digests.size() - 1))
-                            .append('\n');
+                    last.append(node).append(' ').append(digests.getLast()).append('\n');
                 }
                 requireNoConflict(digests);
                 return digests.get(0).equals(digests.get(1)) && digests.get(0).equals(digests.get(2));

@@ -74,7 +74,7 @@ final class RegisterServer implements StateMachine {
                 new ServerSocket(Integer.parseInt(arguments[2]), 0, InetAddress.getLoopbackAddress())) {
             while (true) {
                 Socket client = listener.accept();
-                new Thread(() -> serve(client, replica)).start();
+                Thread.startVirtualThread(() -> serve(client, replica));
             }
         }
     }

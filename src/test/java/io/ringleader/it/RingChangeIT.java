@@ -71,7 +71,7 @@ class RingChangeIT {
         Path file = directory.resolve("ring" + version + ".toml");
         List<ProcessNode> members = new ArrayList<>();
         for (int id : ids) {
-            members.add(nodes.computeIfAbsent(id, any -> new ProcessNode(id, directory, file, processes)));
+            members.add(nodes.computeIfAbsent(id, _ -> new ProcessNode(id, directory, file, processes)));
         }
         ProcessCluster.writeConfig(file, Map.of("ring.version", version, "cluster.replicas", replicas), members);
         return file;

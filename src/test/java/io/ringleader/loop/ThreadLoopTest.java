@@ -162,7 +162,7 @@ class ThreadLoopTest {
         }
         loop.close();
         assertThat(ran.stream().filter(number -> number >= 0)).hasSize(5_000).isSorted();
-        assertThat(ran.get(ran.size() - 1)).isEqualTo(-1);
+        assertThat(ran.getLast()).isEqualTo(-1);
         assertThat(failure).isNotDone();
     }
 

@@ -49,10 +49,7 @@ class TextProtocolFuzzTest {
         // input belongs to this value.
         swallowing |= line.matches("(?s).*[0-9]{4}.*");
         boolean silent = line.contains("noreply");
-        assertThat(over
-                        || swallowing
-                        || silent
-                        || handler.calls.get(handler.calls.size() - 1).equals("version"))
+        assertThat(over || swallowing || silent || handler.calls.getLast().equals("version"))
                 .as("after '%s' came %s", line, handler.calls)
                 .isTrue();
     }

@@ -91,9 +91,7 @@ final class Wire {
     }
 
     private void check(int remaining, boolean refused, boolean called) {
-        if (called
-                && remaining == pending.length
-                && !handler.calls.get(handler.calls.size() - 1).equals("close")) {
+        if (called && remaining == pending.length && !handler.calls.getLast().equals("close")) {
             throw new IllegalStateException("Something was called, but nothing consumed: " + handler.calls);
         }
         boolean waitsForBytes = !refused && remaining > 0;

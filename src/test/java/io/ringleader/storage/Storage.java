@@ -35,7 +35,7 @@ public final class Storage {
         try {
             work.run();
             return false;
-        } catch (MemoryDisk.PowerLost expected) {
+        } catch (MemoryDisk.PowerLost _) {
             return true;
         }
     }

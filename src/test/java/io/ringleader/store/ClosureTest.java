@@ -107,7 +107,7 @@ class ClosureTest {
     void anEvictionThatWasChosenBeforeTheClosureHasNoEffect() {
         here.store.cached().use(new CachePrefixes(List.of("k")), hash -> {});
         here.plain(Command.set("k", "v"));
-        byte[] eviction = Victims.choose(List.of(here.store), any -> here.nowMillis(), 1, false, 100)
+        byte[] eviction = Victims.choose(List.of(here.store), _ -> here.nowMillis(), 1, false, 100)
                 .get(7)
                 .payload(here.nowMillis());
         here.close(32);

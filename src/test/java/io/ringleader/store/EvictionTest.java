@@ -39,7 +39,7 @@ class EvictionTest {
 
     /** Returns an entry that evicts items of this size; an empty entry if there are none. */
     private byte[] choose(long bytes) {
-        Victims.Eviction victims = Victims.choose(List.of(here.store), any -> here.nowMillis(), bytes, false, 1 << 20)
+        Victims.Eviction victims = Victims.choose(List.of(here.store), _ -> here.nowMillis(), bytes, false, 1 << 20)
                 .get(here.store.partition());
         return victims == null ? new byte[0] : victims.payload(here.nowMillis());
     }

@@ -257,8 +257,8 @@ class KeptEntriesTest {
         PartitionStore store = new PartitionStore(PARTITION);
         store.cached().use(new CachePrefixes(List.of("a")), hash -> {});
         store.apply(1, set, new ByteWriter());
-        Victims.Eviction victims = Victims.choose(List.of(store), any -> START_MILLIS, 1, false, 100)
-                .get(PARTITION);
+        Victims.Eviction victims =
+                Victims.choose(List.of(store), _ -> START_MILLIS, 1, false, 100).get(PARTITION);
         KeptBytes.assertKept("entry with an eviction", victims.payload(START_MILLIS));
         store.apply(2, KeptBytes.of("entry with an eviction"), new ByteWriter());
         assertThat(store.itemCount()).isZero();

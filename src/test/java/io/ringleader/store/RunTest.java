@@ -195,7 +195,7 @@ class RunTest {
     }
 
     private static Command[] some(Random random) {
-        return random.ints(1 + random.nextInt(8)).mapToObj(any -> any(random)).toArray(Command[]::new);
+        return random.ints(1 + random.nextInt(8)).mapToObj(_ -> any(random)).toArray(Command[]::new);
     }
 
     private static List<Object> items(Participant of) {

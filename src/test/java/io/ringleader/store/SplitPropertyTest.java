@@ -125,7 +125,7 @@ class SplitPropertyTest {
                 return each.store.cached().durableBytes();
             });
             for (Victims.Eviction eviction : Victims.choose(
-                            List.of(inheriting.store), any -> inheriting.nowMillis(), 1_000, true, 1_000)
+                            List.of(inheriting.store), _ -> inheriting.nowMillis(), 1_000, true, 1_000)
                     .values()) {
                 same(each -> apply(each.store, eviction.payload(each.nowMillis())));
             }

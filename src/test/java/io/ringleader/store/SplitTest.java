@@ -113,7 +113,7 @@ class SplitTest {
         List<Participant> children = cut();
         assertThat(children.stream().flatMap(child -> child.listed().stream())).hasSize(10);
         assertThat(itemsOf(children)).isGreaterThan(1_500);
-        IntStream.range(0, 10).forEach(any -> children.forEach(child -> child.plain(Command.delete("any"))));
+        IntStream.range(0, 10).forEach(_ -> children.forEach(child -> child.plain(Command.delete("any"))));
         assertThat(itemsOf(children)).isEqualTo(10);
     }
 
@@ -168,7 +168,7 @@ class SplitTest {
         child.cached().use(PAGES, hash -> {});
         child.cached().count(Integer.MAX_VALUE);
         assertThat(child.cached().durableBytes()).isEqualTo(Item.sizeBytes(5, 100));
-        Victims.Eviction eviction = Victims.choose(List.of(child), any -> parent.nowMillis(), 10_000, true, 1 << 20)
+        Victims.Eviction eviction = Victims.choose(List.of(child), _ -> parent.nowMillis(), 10_000, true, 1 << 20)
                 .get(child.partition());
         long before = child.usedBytes();
         child.apply(2, eviction.payload(parent.nowMillis()), new ByteWriter());

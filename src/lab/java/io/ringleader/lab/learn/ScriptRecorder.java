@@ -8,6 +8,8 @@ import io.ringleader.lab.script.Settings;
 import io.ringleader.lab.trace.TraceEvent;
 import io.ringleader.lab.trace.TraceEvent.LinkState;
 import io.ringleader.lab.trace.TraceEvent.Phase;
+import io.ringleader.raft.Created;
+import io.ringleader.raft.Deleted;
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.Entry;
@@ -101,7 +103,7 @@ final class ScriptRecorder implements NodeEvents {
         happening.sort(Comparator.comparingLong(TraceEvent::atNanos));
         events.addAll(happening);
         happening.clear();
-        beginNanos = events.get(events.size() - 1).atNanos();
+        beginNanos = events.getLast().atNanos();
     }
 
     List<TraceEvent> events() {
@@ -285,13 +287,15 @@ final class ScriptRecorder implements NodeEvents {
 
     @Override
     public void written(RaftNode node, Durable durable) {
-        if (durable instanceof HardState state) {
-            happening.add(
-                    new TraceEvent.TermChanged(next(node), node.id, PARTITION, state.term(), (int) state.votedFor()));
-        } else if (durable instanceof Entry entry) {
-            appended(node, entry);
-        } else if (durable instanceof SnapshotPoint point && point.index() <= node.appliedIndex()) {
-            happening.add(new TraceEvent.SnapshotTaken(next(node), node.id, PARTITION, point.index(), point.term()));
+        switch (durable) {
+            case HardState(long term, long votedFor) ->
+                happening.add(new TraceEvent.TermChanged(next(node), node.id, PARTITION, term, (int) votedFor));
+            case Entry entry -> appended(node, entry);
+            case SnapshotPoint point
+            when point.index() <= node.appliedIndex() ->
+                happening.add(
+                        new TraceEvent.SnapshotTaken(next(node), node.id, PARTITION, point.index(), point.term()));
+            case SnapshotPoint _, Created _, Deleted _ -> {}
         }
     }
 
@@ -348,7 +352,7 @@ final class ScriptRecorder implements NodeEvents {
     }
 
     private TraceEvent last() {
-        return happening.isEmpty() ? null : happening.get(happening.size() - 1);
+        return happening.isEmpty() ? null : happening.getLast();
     }
 
     private void replaceLast(TraceEvent event) {

@@ -175,7 +175,7 @@ record Ghost(List<Long> leaders, List<Long> votes, List<Committed> committed, Li
             return;
         }
         long server = node + 1L;
-        Configuration newest = committed.get(committed.size() - 1).configuration();
+        Configuration newest = committed.getLast().configuration();
         require(!newest.names(server), "Members Stay: node " + server + " has deleted itself and votes in " + newest);
         Facts leader = null;
         for (Facts one : all) {

@@ -107,7 +107,7 @@ final class Recovery {
         if (bounds.changes().isEmpty()) {
             return leader.configuration();
         }
-        Configuration last = bounds.changes().get(bounds.changes().size() - 1);
+        Configuration last = bounds.changes().getLast();
         boolean isPossible = last.voters().stream()
                 .allMatch(server -> facts(nodes, server.intValue() - 1).up());
         return isPossible ? last : leader.configuration();

@@ -136,17 +136,21 @@ final class Cluster {
     private void receive(Packet packet) {
         int id = packet.to();
         received = Optional.of(packet);
-        if (packet.message() instanceof RequestVote request) {
-            reply(packet, call(id, () -> rules[id].onRequestVote(request)));
-        } else if (packet.snapshot().isPresent()) {
-            Snapshot snapshot = packet.snapshot().get();
-            reply(packet, call(id, () -> rules[id].onSnapshot((AppendEntries) packet.message(), snapshot)));
-        } else if (packet.message() instanceof AppendEntries request) {
-            reply(packet, call(id, () -> rules[id].onAppendEntries(request)));
-        } else if (packet.message() instanceof VoteReply reply) {
-            run(id, () -> rules[id].onVoteReply(packet.from(), (RequestVote) packet.request(), reply));
-        } else if (packet.message() instanceof AppendReply reply) {
-            run(id, () -> rules[id].onAppendReply(packet.from(), (AppendEntries) packet.request(), reply));
+        switch (packet.message()) {
+            case RequestVote request -> reply(packet, call(id, () -> rules[id].onRequestVote(request)));
+            case AppendEntries request
+            when packet.snapshot().isPresent() ->
+                reply(
+                        packet,
+                        call(
+                                id,
+                                () -> rules[id].onSnapshot(
+                                        request, packet.snapshot().get())));
+            case AppendEntries request -> reply(packet, call(id, () -> rules[id].onAppendEntries(request)));
+            case VoteReply reply ->
+                run(id, () -> rules[id].onVoteReply(packet.from(), (RequestVote) packet.request(), reply));
+            case AppendReply reply ->
+                run(id, () -> rules[id].onAppendReply(packet.from(), (AppendEntries) packet.request(), reply));
         }
         received = Optional.empty();
     }

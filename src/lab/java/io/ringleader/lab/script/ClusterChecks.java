@@ -6,9 +6,19 @@ import io.ringleader.raft.Entry;
 import io.ringleader.raft.HardState;
 import io.ringleader.raft.InvariantViolation;
 import io.ringleader.raft.Message;
+import io.ringleader.raft.Message.AppendEntries;
 import io.ringleader.raft.Message.AppendReply;
+import io.ringleader.raft.Message.Heartbeat;
+import io.ringleader.raft.Message.HeartbeatReply;
+import io.ringleader.raft.Message.InstallSnapshot;
+import io.ringleader.raft.Message.PreVote;
+import io.ringleader.raft.Message.PreVoteReply;
+import io.ringleader.raft.Message.ReadIndex;
+import io.ringleader.raft.Message.ReadIndexReply;
+import io.ringleader.raft.Message.Removed;
 import io.ringleader.raft.Message.RequestVote;
 import io.ringleader.raft.Message.SnapshotReply;
+import io.ringleader.raft.Message.TimeoutNow;
 import io.ringleader.raft.Message.VoteReply;
 import io.ringleader.raft.Raft;
 import java.util.HashMap;
@@ -108,27 +118,45 @@ final class ClusterChecks implements NodeEvents {
     public void sent(RaftNode node, Message message) {
         TestDisk disk = node.disk;
         HardState hard = disk.hardState();
-        if (message instanceof AppendReply reply && reply.success()) {
-            require(
-                    disk.lastIndex() >= reply.matchIndex() && hard.term() >= reply.term(),
-                    "node " + node.id + " acknowledged before it was durable: " + MessageText.of(message));
-        } else if (message instanceof VoteReply reply && reply.granted()) {
-            require(
-                    hard.term() > reply.term() || (hard.term() == reply.term() && hard.votedFor() == reply.to()),
-                    "node " + node.id + " voted before it was durable: " + MessageText.of(message));
-            Long other = votes.putIfAbsent(new Vote(node.id, reply.term()), reply.to());
-            require(
-                    other == null || other == reply.to(),
-                    "node " + node.id + " voted twice in term " + reply.term() + ": for " + other + " and "
-                            + reply.to());
-        } else if (message instanceof RequestVote request) {
-            require(
-                    hard.term() >= request.term() && disk.lastIndex() >= request.lastLogIndex(),
-                    "node " + node.id + " asked for votes before it was durable: " + MessageText.of(message));
-        } else if (message instanceof SnapshotReply reply && reply.installed()) {
-            require(
-                    disk.lastIndex() >= reply.snapshot().index(),
-                    "node " + node.id + " said installed before it was durable: " + MessageText.of(message));
+        switch (message) {
+            case AppendReply reply
+            when reply.success() ->
+                require(
+                        disk.lastIndex() >= reply.matchIndex() && hard.term() >= reply.term(),
+                        "node " + node.id + " acknowledged before it was durable: " + MessageText.of(message));
+            case VoteReply reply
+            when reply.granted() -> {
+                require(
+                        hard.term() > reply.term() || (hard.term() == reply.term() && hard.votedFor() == reply.to()),
+                        "node " + node.id + " voted before it was durable: " + MessageText.of(message));
+                Long other = votes.putIfAbsent(new Vote(node.id, reply.term()), reply.to());
+                require(
+                        other == null || other == reply.to(),
+                        "node " + node.id + " voted twice in term " + reply.term() + ": for " + other + " and "
+                                + reply.to());
+            }
+            case RequestVote request ->
+                require(
+                        hard.term() >= request.term() && disk.lastIndex() >= request.lastLogIndex(),
+                        "node " + node.id + " asked for votes before it was durable: " + MessageText.of(message));
+            case SnapshotReply reply
+            when reply.installed() ->
+                require(
+                        disk.lastIndex() >= reply.snapshot().index(),
+                        "node " + node.id + " said installed before it was durable: " + MessageText.of(message));
+            case PreVote _,
+                    PreVoteReply _,
+                    VoteReply _,
+                    AppendEntries _,
+                    AppendReply _,
+                    Heartbeat _,
+                    HeartbeatReply _,
+                    ReadIndex _,
+                    ReadIndexReply _,
+                    InstallSnapshot _,
+                    SnapshotReply _,
+                    TimeoutNow _,
+                    Removed _ -> {}
         }
     }
 

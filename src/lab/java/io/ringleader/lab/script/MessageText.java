@@ -129,38 +129,28 @@ public final class MessageText {
 
     /** Returns the text of the message without its sender, receiver, type and term. */
     public static String details(Message message) {
-        if (message instanceof PreVote m) {
-            return " log " + m.lastLogIndex() + "@" + m.lastLogTerm();
-        } else if (message instanceof PreVoteReply m) {
-            return m.granted() ? " yes" : " no";
-        } else if (message instanceof RequestVote m) {
-            return " log " + m.lastLogIndex() + "@" + m.lastLogTerm() + (m.transfer() ? " for a transfer" : "");
-        } else if (message instanceof VoteReply m) {
-            return m.granted() ? " yes" : " no";
-        } else if (message instanceof AppendEntries m) {
-            return " after " + m.prevLogIndex() + "@" + m.prevLogTerm() + " " + entries(m.entries()) + " commit "
-                    + m.leaderCommit();
-        } else if (message instanceof AppendReply m) {
-            return appendReply(m);
-        } else if (message instanceof Heartbeat m) {
-            return " commit " + m.commitIndex() + " round " + m.readRound();
-        } else if (message instanceof HeartbeatReply m) {
-            return " round " + m.readRound();
-        } else if (message instanceof InstallSnapshot m) {
-            return " " + m.snapshot() + " bytes " + m.offset() + ".." + (m.offset() + m.data().length)
-                    + (m.done() ? " last" : "");
-        } else if (message instanceof ReadIndex) {
+        return switch (message) {
+            case PreVote m -> " log " + m.lastLogIndex() + "@" + m.lastLogTerm();
+            case PreVoteReply m -> m.granted() ? " yes" : " no";
+            case RequestVote m ->
+                " log " + m.lastLogIndex() + "@" + m.lastLogTerm() + (m.transfer() ? " for a transfer" : "");
+            case VoteReply m -> m.granted() ? " yes" : " no";
+            case AppendEntries m ->
+                " after " + m.prevLogIndex() + "@" + m.prevLogTerm() + " " + entries(m.entries()) + " commit "
+                        + m.leaderCommit();
+            case AppendReply m -> appendReply(m);
+            case Heartbeat m -> " commit " + m.commitIndex() + " round " + m.readRound();
+            case HeartbeatReply m -> " round " + m.readRound();
+            case InstallSnapshot m ->
+                " " + m.snapshot() + " bytes " + m.offset() + ".." + (m.offset() + m.data().length)
+                        + (m.done() ? " last" : "");
             // The number of a ReadIndex is left out, because these numbers begin at random.
-            return "";
-        } else if (message instanceof ReadIndexReply m) {
-            return " index " + m.readIndex();
-        } else if (message instanceof SnapshotReply m) {
-            return " " + m.snapshot() + (m.installed() ? " installed" : " next " + m.nextOffset());
-        } else if (message instanceof Removed m) {
-            return " as of " + m.committedIndex() + "@" + m.committedTerm()
-                    + (m.fromLeader() ? "" : " from a follower");
-        }
-        return "";
+            case ReadIndex _, TimeoutNow _ -> "";
+            case ReadIndexReply m -> " index " + m.readIndex();
+            case SnapshotReply m -> " " + m.snapshot() + (m.installed() ? " installed" : " next " + m.nextOffset());
+            case Removed m ->
+                " as of " + m.committedIndex() + "@" + m.committedTerm() + (m.fromLeader() ? "" : " from a follower");
+        };
     }
 
     private static String appendReply(AppendReply m) {

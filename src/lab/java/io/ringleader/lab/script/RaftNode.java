@@ -189,7 +189,7 @@ public final class RaftNode {
     /** Takes a snapshot of all applied entries. */
     public void snapshot() {
         if (!applied.isEmpty() && raft.maySnapshot(appliedIndex())) {
-            Entry last = applied.get(applied.size() - 1);
+            Entry last = applied.getLast();
             files.put(
                     new SnapshotPoint(last.index(), last.term()),
                     SnapshotFile.encode(raft.configurationAt(last.index()), applied));
@@ -325,7 +325,7 @@ public final class RaftNode {
     // ---- what a test may ask
 
     public long appliedIndex() {
-        return applied.isEmpty() ? 0 : applied.get(applied.size() - 1).index();
+        return applied.isEmpty() ? 0 : applied.getLast().index();
     }
 
     public List<Entry> applied() {

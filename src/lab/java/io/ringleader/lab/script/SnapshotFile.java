@@ -31,7 +31,7 @@ final class SnapshotFile {
 
     /** Returns the index and the term of the last of these entries. */
     static SnapshotPoint point(List<Entry> applied) {
-        Entry last = applied.get(applied.size() - 1);
+        Entry last = applied.getLast();
         return new SnapshotPoint(last.index(), last.term());
     }
 

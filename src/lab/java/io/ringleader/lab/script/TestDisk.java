@@ -1,6 +1,7 @@
 package io.ringleader.lab.script;
 
 import io.ringleader.raft.Created;
+import io.ringleader.raft.Deleted;
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.HardState;
@@ -110,23 +111,26 @@ public final class TestDisk {
 
     void store(Durable durable) {
         keep(durable);
-        if (durable instanceof HardState state) {
-            hardState = state;
-        } else if (durable instanceof SnapshotPoint point) {
-            Entry last = entries.get(point.index());
-            if (last != null && last.term() == point.term()) {
-                entries.headMap(point.index(), true).clear();
-            } else {
-                entries.clear();
+        switch (durable) {
+            case HardState state -> hardState = state;
+            case SnapshotPoint point -> {
+                Entry last = entries.get(point.index());
+                if (last != null && last.term() == point.term()) {
+                    entries.headMap(point.index(), true).clear();
+                } else {
+                    entries.clear();
+                }
+                snapshot = point;
             }
-            snapshot = point;
-        } else if (durable instanceof Entry entry) {
-            if (entry.index() > lastIndex() + 1 || entry.index() <= snapshot.index()) {
-                throw new InvariantViolation("Entry " + entry + " leaves a gap in a log on disk of " + snapshot + ".."
-                        + lastIndex() + " or is in its snapshot.");
+            case Entry entry -> {
+                if (entry.index() > lastIndex() + 1 || entry.index() <= snapshot.index()) {
+                    throw new InvariantViolation("Entry " + entry + " leaves a gap in a log on disk of " + snapshot
+                            + ".." + lastIndex() + " or is in its snapshot.");
+                }
+                entries.tailMap(entry.index(), true).clear();
+                entries.put(entry.index(), entry);
             }
-            entries.tailMap(entry.index(), true).clear();
-            entries.put(entry.index(), entry);
+            case Created _, Deleted _ -> {}
         }
     }
 

@@ -5,9 +5,19 @@ import io.ringleader.raft.Durable;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.HardState;
 import io.ringleader.raft.Message;
+import io.ringleader.raft.Message.AppendEntries;
 import io.ringleader.raft.Message.AppendReply;
+import io.ringleader.raft.Message.Heartbeat;
+import io.ringleader.raft.Message.HeartbeatReply;
+import io.ringleader.raft.Message.InstallSnapshot;
+import io.ringleader.raft.Message.PreVote;
+import io.ringleader.raft.Message.PreVoteReply;
+import io.ringleader.raft.Message.ReadIndex;
+import io.ringleader.raft.Message.ReadIndexReply;
+import io.ringleader.raft.Message.Removed;
 import io.ringleader.raft.Message.RequestVote;
 import io.ringleader.raft.Message.SnapshotReply;
+import io.ringleader.raft.Message.TimeoutNow;
 import io.ringleader.raft.Message.VoteReply;
 import io.ringleader.raft.SnapshotPoint;
 import java.util.ArrayList;
@@ -44,10 +54,22 @@ public record Disk(HardState hardState, Log log, List<Item> queue) {
      * has its term and its last log entry on disk.
      */
     static boolean isPromise(Message message) {
-        return message instanceof RequestVote
-                || (message instanceof VoteReply vote && vote.granted())
-                || (message instanceof AppendReply reply && reply.success())
-                || (message instanceof SnapshotReply snapshot && snapshot.installed());
+        return switch (message) {
+            case RequestVote _ -> true;
+            case VoteReply vote -> vote.granted();
+            case AppendReply reply -> reply.success();
+            case SnapshotReply snapshot -> snapshot.installed();
+            case PreVote _,
+                    PreVoteReply _,
+                    AppendEntries _,
+                    Heartbeat _,
+                    HeartbeatReply _,
+                    ReadIndex _,
+                    ReadIndexReply _,
+                    InstallSnapshot _,
+                    TimeoutNow _,
+                    Removed _ -> false;
+        };
     }
 
     /**

@@ -10,10 +10,15 @@ import io.ringleader.raft.Message;
 import io.ringleader.raft.Message.AppendEntries;
 import io.ringleader.raft.Message.AppendReply;
 import io.ringleader.raft.Message.Heartbeat;
+import io.ringleader.raft.Message.HeartbeatReply;
 import io.ringleader.raft.Message.InstallSnapshot;
 import io.ringleader.raft.Message.PreVote;
 import io.ringleader.raft.Message.PreVoteReply;
+import io.ringleader.raft.Message.ReadIndex;
+import io.ringleader.raft.Message.ReadIndexReply;
+import io.ringleader.raft.Message.Removed;
 import io.ringleader.raft.Message.RequestVote;
+import io.ringleader.raft.Message.SnapshotReply;
 import io.ringleader.raft.Message.TimeoutNow;
 import io.ringleader.raft.Message.VoteReply;
 import io.ringleader.raft.Role;
@@ -46,15 +51,24 @@ final class Elections {
                 return disabled(
                         "the message's term " + message.term() + " is not below the current " + server.currentTerm());
             }
-            if (message instanceof AppendEntries
-                    || message instanceof Heartbeat
-                    || message instanceof InstallSnapshot) {
-                return next(server)
-                        .sending(new AppendReply(server.id(), message.from(), server.currentTerm(), false, 0, 0, 0, 1));
-            } else if (message instanceof RequestVote) {
-                return next(server).sending(new VoteReply(server.id(), message.from(), server.currentTerm(), false));
-            }
-            return next(server);
+            return switch (message) {
+                case AppendEntries _, Heartbeat _, InstallSnapshot _ ->
+                    next(server)
+                            .sending(new AppendReply(
+                                    server.id(), message.from(), server.currentTerm(), false, 0, 0, 0, 1));
+                case RequestVote _ ->
+                    next(server).sending(new VoteReply(server.id(), message.from(), server.currentTerm(), false));
+                case PreVote _,
+                        PreVoteReply _,
+                        VoteReply _,
+                        AppendReply _,
+                        HeartbeatReply _,
+                        ReadIndex _,
+                        ReadIndexReply _,
+                        SnapshotReply _,
+                        TimeoutNow _,
+                        Removed _ -> next(server);
+            };
         });
     }
 

@@ -47,47 +47,37 @@ final class Explanations {
             Step step, Server server, SnapshotPoint base, long commitIndex, History history, boolean leases) {
         Action commit = Replicating.advanceCommitIndex(commitIndex);
         Reading.Moment now = new Reading.Moment(history.committedIndex(), history.lastLedTerm(), leases);
-        if (step instanceof Step.Ticked) {
-            return server.isLeader()
-                    ? List.of(NOTHING, List.of(Elections.stepDown()), List.of(commit))
-                    : List.of(
-                            NOTHING, List.of(Elections.timeout()), List.of(Elections.timeout(), Elections.campaign()));
-        } else if (step instanceof Step.Resigned && server.isLeader()) {
-            return one(Elections.stepDown());
-        } else if (step instanceof Step.Received received) {
-            return ofReceived(received.message(), server, now, commit);
-        } else if (step instanceof Step.Proposed proposed) {
-            return proposed.outcome() == Proposed.ACCEPTED
-                    ? one(Replicating.clientRequest(proposed.payload()))
-                    : List.of(NOTHING);
-        } else if (step instanceof Step.ReadAsked asked) {
-            return one(Reading.askRead(asked.readId(), now));
-        } else if (step instanceof Step.TermReported reported) {
-            return one(Reading.reportTerm(reported.report()));
-        } else if (step instanceof Step.ReadConfirmed read) {
-            Action confirm = Reading.confirmRead(read, history.reports.mustSee(read.report()));
-            return read.served()
-                    ? List.of(List.of(confirm, Reading.serveRead(read.readId(), read.readIndex())))
-                    : one(confirm);
-        } else if (step instanceof Step.TransferBegun transfer) {
-            return transfer.begun() ? one(Replicating.beginTransfer(transfer.target())) : List.of(NOTHING);
-        } else if (step instanceof Step.Reconnected reconnected) {
-            return one(Replicating.forget(reconnected.server()));
-        } else if (step instanceof Step.ChunkStored stored) {
-            return one(Snapshots.askForMore(stored.snapshot(), stored.nextOffset()));
-        } else if (step instanceof Step.SnapshotLoaded loaded) {
-            return one(Snapshots.installSnapshot(
-                    loaded.snapshot(), loaded.configuration(), history.isCommitted(loaded.snapshot())));
-        } else if (step instanceof Step.LogDiscarded) {
-            return one(Snapshots.discardLog(base.index()));
-        } else if (step instanceof Step.SnapshotTaken taken) {
-            return one(Snapshots.takeSnapshot(taken.index(), base.index()));
-        } else if (step instanceof Step.ChangeAsked asked) {
-            return asked.begun() ? one(Membership.stage(asked.wanted())) : List.of(NOTHING);
-        } else if (step instanceof Step.Flushed && server.isLeader()) {
-            return List.of(NOTHING, List.of(Membership.enterJoint()), List.of(Membership.leaveJoint()));
-        }
-        return List.of(NOTHING);
+        return switch (step) {
+            case Step.Ticked _
+            when server.isLeader() -> List.of(NOTHING, List.of(Elections.stepDown()), List.of(commit));
+            case Step.Ticked _ ->
+                List.of(NOTHING, List.of(Elections.timeout()), List.of(Elections.timeout(), Elections.campaign()));
+            case Step.Resigned _ -> server.isLeader() ? one(Elections.stepDown()) : List.of(NOTHING);
+            case Step.Received received -> ofReceived(received.message(), server, now, commit);
+            case Step.Proposed(byte[] payload, Proposed outcome) ->
+                outcome == Proposed.ACCEPTED ? one(Replicating.clientRequest(payload)) : List.of(NOTHING);
+            case Step.ReadAsked(long readId) -> one(Reading.askRead(readId, now));
+            case Step.TermReported(var report) -> one(Reading.reportTerm(report));
+            case Step.ReadConfirmed read -> {
+                Action confirm = Reading.confirmRead(read, history.reports.mustSee(read.report()));
+                yield read.served()
+                        ? List.of(List.of(confirm, Reading.serveRead(read.readId(), read.readIndex())))
+                        : one(confirm);
+            }
+            case Step.TransferBegun transfer ->
+                transfer.begun() ? one(Replicating.beginTransfer(transfer.target())) : List.of(NOTHING);
+            case Step.Reconnected(long peer) -> one(Replicating.forget(peer));
+            case Step.ChunkStored(var snapshot, long nextOffset) -> one(Snapshots.askForMore(snapshot, nextOffset));
+            case Step.SnapshotLoaded(var snapshot, var configuration) ->
+                one(Snapshots.installSnapshot(snapshot, configuration, history.isCommitted(snapshot)));
+            case Step.LogDiscarded _ -> one(Snapshots.discardLog(base.index()));
+            case Step.SnapshotTaken(long index) -> one(Snapshots.takeSnapshot(index, base.index()));
+            case Step.ChangeAsked asked -> asked.begun() ? one(Membership.stage(asked.wanted())) : List.of(NOTHING);
+            case Step.Flushed _
+            when server.isLeader() ->
+                List.of(NOTHING, List.of(Membership.enterJoint()), List.of(Membership.leaveJoint()));
+            case Step.Flushed _, Step.ReplicaReported _, Step.LeaderEnded _, Step.ContinuedAlone _ -> List.of(NOTHING);
+        };
     }
 
     private static List<List<Action>> ofReceived(Message message, Server server, Reading.Moment now, Action commit) {
@@ -118,34 +108,33 @@ final class Explanations {
     }
 
     private static List<List<Action>> ofCurrentTerm(Message message, Reading.Moment now, Action commit) {
-        if (message instanceof RequestVote request) {
-            return now.leases()
-                    ? List.of(List.of(Elections.handleRequestVote(request)), List.of(Elections.refuseVote(request)))
-                    : one(Elections.handleRequestVote(request));
-        } else if (message instanceof VoteReply reply) {
-            return List.of(
-                    List.of(Elections.countVote(reply)), List.of(Elections.countVote(reply), Elections.becomeLeader()));
-        } else if (message instanceof AppendEntries request) {
-            return List.of(List.of(Elections.follow(message), Replicating.handleAppendEntries(request)));
-        } else if (message instanceof Heartbeat heartbeat) {
-            return List.of(List.of(Elections.follow(message), Replicating.handleHeartbeat(heartbeat)));
-        } else if (message instanceof InstallSnapshot chunk) {
-            return List.of(List.of(Elections.follow(message), Snapshots.handleInstallSnapshot(chunk)));
-        } else if (message instanceof TimeoutNow order) {
-            return List.of(List.of(Elections.campaignAtOnce(order)), List.of(Elections.drop()));
-        } else if (message instanceof AppendReply reply) {
-            Action handle = Replicating.handleAppendReply(reply);
-            return List.of(List.of(handle), List.of(handle, commit));
-        } else if (message instanceof HeartbeatReply reply) {
-            return one(Replicating.handleHeartbeatReply(reply));
-        } else if (message instanceof ReadIndex question) {
-            return one(Reading.handleReadIndex(question, now));
-        } else if (message instanceof ReadIndexReply reply) {
-            return List.of(List.of(Elections.follow(message), Reading.handleReadIndexReply(reply)));
-        } else if (message instanceof SnapshotReply reply) {
-            return one(Snapshots.handleSnapshotReply(reply));
-        }
-        return List.of(List.of(Elections.drop()));
+        return switch (message) {
+            case RequestVote request
+            when now.leases() ->
+                List.of(List.of(Elections.handleRequestVote(request)), List.of(Elections.refuseVote(request)));
+            case RequestVote request -> one(Elections.handleRequestVote(request));
+            case VoteReply reply ->
+                List.of(
+                        List.of(Elections.countVote(reply)),
+                        List.of(Elections.countVote(reply), Elections.becomeLeader()));
+            case AppendEntries request ->
+                List.of(List.of(Elections.follow(message), Replicating.handleAppendEntries(request)));
+            case Heartbeat heartbeat ->
+                List.of(List.of(Elections.follow(message), Replicating.handleHeartbeat(heartbeat)));
+            case InstallSnapshot chunk ->
+                List.of(List.of(Elections.follow(message), Snapshots.handleInstallSnapshot(chunk)));
+            case TimeoutNow order -> List.of(List.of(Elections.campaignAtOnce(order)), List.of(Elections.drop()));
+            case AppendReply reply -> {
+                Action handle = Replicating.handleAppendReply(reply);
+                yield List.of(List.of(handle), List.of(handle, commit));
+            }
+            case HeartbeatReply reply -> one(Replicating.handleHeartbeatReply(reply));
+            case ReadIndex question -> one(Reading.handleReadIndex(question, now));
+            case ReadIndexReply reply ->
+                List.of(List.of(Elections.follow(message), Reading.handleReadIndexReply(reply)));
+            case SnapshotReply reply -> one(Snapshots.handleSnapshotReply(reply));
+            case PreVote _, PreVoteReply _, Removed _ -> one(Elections.drop());
+        };
     }
 
     /**
@@ -153,24 +142,18 @@ final class Explanations {
      * allows the server to send this message.
      */
     static Action ofSending(Message message) {
-        if (message instanceof PreVote || message instanceof RequestVote) {
-            return Elections.ask(message);
-        } else if (message instanceof AppendEntries append) {
-            return Replicating.appendEntries(append);
-        } else if (message instanceof AppendReply reply) {
-            return Replicating.acknowledgeOwnLog(reply);
-        } else if (message instanceof Heartbeat heartbeat) {
-            return Replicating.heartbeat(heartbeat);
-        } else if (message instanceof ReadIndex question) {
-            return Reading.askForReadIndex(question);
-        } else if (message instanceof ReadIndexReply reply) {
-            return Reading.answerReadIndex(reply);
-        } else if (message instanceof TimeoutNow order) {
-            return Replicating.timeoutNow(order);
-        } else if (message instanceof Removed removed) {
-            return Membership.notifyRemoved(removed);
-        }
-        return new Action("Answer", server -> Outcome.disabled("nothing asked for this answer"));
+        return switch (message) {
+            case PreVote _, RequestVote _ -> Elections.ask(message);
+            case AppendEntries append -> Replicating.appendEntries(append);
+            case AppendReply reply -> Replicating.acknowledgeOwnLog(reply);
+            case Heartbeat heartbeat -> Replicating.heartbeat(heartbeat);
+            case ReadIndex question -> Reading.askForReadIndex(question);
+            case ReadIndexReply reply -> Reading.answerReadIndex(reply);
+            case TimeoutNow order -> Replicating.timeoutNow(order);
+            case Removed removed -> Membership.notifyRemoved(removed);
+            case PreVoteReply _, VoteReply _, HeartbeatReply _, InstallSnapshot _, SnapshotReply _ ->
+                new Action("Answer", _ -> Outcome.disabled("nothing asked for this answer"));
+        };
     }
 
     private static List<List<Action>> one(Action action) {

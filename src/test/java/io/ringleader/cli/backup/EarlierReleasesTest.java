@@ -143,7 +143,7 @@ class EarlierReleasesTest {
                 .as("an eviction")
                 .isTrue();
 
-        LogRecord last = records.get(records.size() - 1);
+        LogRecord last = records.getLast();
         String segment = text(Files.readAllBytes(Path.of(last.file())));
         assertThat(segment.indexOf("page:", (int) last.offset() + last.payload().length + 100))
                 .as("an old record behind the end")

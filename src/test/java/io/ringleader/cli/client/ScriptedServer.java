@@ -35,9 +35,7 @@ public final class ScriptedServer implements Closeable {
     public ScriptedServer(UnaryOperator<String> answers, String lineEnd) throws IOException {
         this.answers = answers;
         this.lineEnd = lineEnd;
-        Thread thread = new Thread(this::serve, "scripted server");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name("scripted server").daemon().start(this::serve);
     }
 
     public NodeTarget target() {
@@ -60,9 +58,7 @@ public final class ScriptedServer implements Closeable {
             try {
                 Socket socket = server.accept();
                 connections.add(socket);
-                Thread thread = new Thread(() -> converse(socket), "scripted connection");
-                thread.setDaemon(true);
-                thread.start();
+                Thread.ofPlatform().name("scripted connection").daemon().start(() -> converse(socket));
             } catch (IOException e) {
                 // the test has closed the server
             }

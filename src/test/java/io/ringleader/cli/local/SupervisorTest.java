@@ -204,15 +204,13 @@ class SupervisorTest {
                 List.of(nodes), commands, node -> "start " + node.id(), log, restart, timing, SupervisorTest::banner);
         running = new CompletableFuture<>();
         // a thread of its own, because the common pool reports the ends of processes
-        Thread thread = new Thread(() -> {
+        Thread.ofPlatform().daemon().start(() -> {
             try {
                 running.complete(supervisor.run());
             } catch (InterruptedException | RuntimeException e) {
                 running.completeExceptionally(e);
             }
         });
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private static Optional<String> banner(List<SupervisedNode> nodes) {

@@ -51,9 +51,7 @@ class OutageTest {
         Outage outage = new Outage(stalled, stalled);
         new Thread(() -> outage.exit("INT", 2, code -> {})).start();
         writes.acquire();
-        Thread command = new Thread(outage::begin);
-        command.setDaemon(true);
-        command.start();
+        Thread command = Thread.ofPlatform().daemon().start(outage::begin);
         while (command.isAlive() && command.getState() != Thread.State.WAITING) {
             Thread.yield();
         }

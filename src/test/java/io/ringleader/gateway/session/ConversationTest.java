@@ -116,9 +116,9 @@ class ConversationTest {
     @Test
     void anErrorForbidsACommitThatWasSentWithIt() {
         client.ask(set("text", "x"));
-        client.send("begin", any -> {});
-        client.send(set("a", "1"), any -> {});
-        client.send("incr text 1", any -> {});
+        client.send("begin", _ -> {});
+        client.send(set("a", "1"), _ -> {});
+        client.send("incr text 1", _ -> {});
         assertThat(client.ask("commit"))
                 .isEqualTo("CLIENT_ERROR not committed, a command before had an error:"
                         + " CLIENT_ERROR cannot increment or decrement non-numeric value");

@@ -107,7 +107,7 @@ class QuietGetsTest extends SessionHarness {
         client.says(quiet(other).repeat(20) + "mn\r\n");
         side.world.runMillis(200);
         assertThat(askedKeys()).isZero();
-        others.get(others.size() - 1).release(); // only the reserve
+        others.getLast().release(); // only the reserve
         side.world.runMillis(1);
         side.answerAll(asked -> side.answer(asked, Result.MISS));
         assertThat(client.heard()).isEqualTo("MN\r\n");

@@ -36,9 +36,7 @@ class LoadGeneratorTest {
             this.stallAfter = stallAfter;
             this.closeAfter = closeAfter;
             address = new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
-            Thread thread = new Thread(this::serve, "server of a test");
-            thread.setDaemon(true);
-            thread.start();
+            Thread.ofPlatform().name("server of a test").daemon().start(this::serve);
         }
 
         private void serve() {

@@ -68,7 +68,7 @@ class IncidentTest {
         List<Map<?, ?>> answers = woven.play(variant, both(before, then));
         assertThat(answers.subList(0, before.size())).noneMatch(answer -> answer.containsKey("error"));
         assertThat(answers).noneMatch(answer -> answer.containsKey("failed"));
-        Map<?, ?> last = answers.get(answers.size() - 1);
+        Map<?, ?> last = answers.getLast();
         if (last.containsKey("broken") || last.containsKey("lost")) {
             return "damaged";
         }

@@ -65,7 +65,7 @@ class FailureKindTest {
         SimCluster cluster = cluster();
         cluster.collectTimingFailures();
 
-        requireFailure(FailureKind.LIVENESS, () -> work(cluster, any -> cluster.isolate(1)));
+        requireFailure(FailureKind.LIVENESS, () -> work(cluster, _ -> cluster.isolate(1)));
     }
 
     @ParameterizedTest

@@ -89,7 +89,7 @@ class MemoryDiskTest {
                 disk.syncDirectory("dir");
                 done++;
                 disk.delete("dir/renamed" + change);
-            } catch (MemoryDisk.PowerLost expected) {
+            } catch (MemoryDisk.PowerLost _) {
                 assertThat(done).isEqualTo(change - 1);
             }
             assertThatThrownBy(() -> disk.exists(FILE)).isInstanceOf(MemoryDisk.PowerLost.class);

@@ -193,7 +193,7 @@ class TracingTest {
         assertThatThrownBy(() -> cluster.runUntil(() -> false, 10, "pigs fly")).isInstanceOf(SimulationFailure.class);
 
         List<TraceEvent> told = ring.events();
-        assertThat(told.get(told.size() - 1))
+        assertThat(told.getLast())
                 .isEqualTo(new TraceEvent.Failed(10_000_000, "It did not come true within 10 ms that pigs fly"));
     }
 }

@@ -150,7 +150,7 @@ class HtmlTraceIT {
     @Test
     void aRunThatFailedOpensAtItsFailure() throws Exception {
         open(EVENTFUL);
-        String message = ((TraceEvent.Failed) EVENTFUL.get(EVENTFUL.size() - 1)).message();
+        String message = ((TraceEvent.Failed) EVENTFUL.getLast()).message();
 
         assertThat(text("#failure-text")).isEqualTo(message);
         assertThat(selected()).isEqualTo(EVENTFUL.size() - 1);

@@ -122,7 +122,7 @@ class HandOverTest {
         network = new TcpNetwork(loops.get(0), limits, new byte[0], loops.subList(1, loops.size()));
         network.listen(directory.resolve("s"), PosixFilePermissions.fromString("rw-------"), () -> {
             handlers.add(new Echo());
-            return handlers.get(handlers.size() - 1);
+            return handlers.getLast();
         });
     }
 
@@ -326,7 +326,7 @@ class HandOverTest {
         turns(0);
         while (channels.size() < 80) {
             channels.add(SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("s"))));
-            channels.get(channels.size() - 1).write(request());
+            channels.getLast().write(request());
         }
         network.stopListening();
         turns(0, 0);

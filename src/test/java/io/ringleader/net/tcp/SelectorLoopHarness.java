@@ -163,7 +163,7 @@ abstract class SelectorLoopHarness {
     /** Runs the task on a thread of its own, because tasks that block must not occupy the common pool. */
     static CompletableFuture<Void> inBackground(Runnable task) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        Thread thread = new Thread(() -> {
+        Thread.ofPlatform().daemon().start(() -> {
             try {
                 task.run();
                 done.complete(null);
@@ -171,8 +171,6 @@ abstract class SelectorLoopHarness {
                 done.completeExceptionally(e);
             }
         });
-        thread.setDaemon(true);
-        thread.start();
         return done;
     }
 

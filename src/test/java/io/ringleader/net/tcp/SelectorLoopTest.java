@@ -268,7 +268,7 @@ class SelectorLoopTest extends SelectorLoopHarness {
         List<RequestEcho> handlers = new ArrayList<>();
         SelectorLoop loop = serve(tight(2 * PATIENCE_NANOS), () -> {
             handlers.add(new RequestEcho());
-            return handlers.get(handlers.size() - 1);
+            return handlers.getLast();
         });
         Socket small = client();
         small.getOutputStream().write(request(10));
@@ -319,7 +319,7 @@ class SelectorLoopTest extends SelectorLoopHarness {
         List<TestHandler> handlers = new ArrayList<>();
         SelectorLoop loop = serve(tenBuffers, () -> {
             handlers.add(new TestHandler());
-            return handlers.get(handlers.size() - 1);
+            return handlers.getLast();
         });
         List<Socket> clients = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
@@ -355,7 +355,7 @@ class SelectorLoopTest extends SelectorLoopHarness {
                     }
                 }
             });
-            return handlers.get(handlers.size() - 1);
+            return handlers.getLast();
         });
         List<Socket> clients = new ArrayList<>();
         for (int i = 0; i < 40; i++) {

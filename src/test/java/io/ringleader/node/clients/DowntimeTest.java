@@ -114,7 +114,7 @@ class DowntimeTest {
         lock(600);
         cluster.runMillis(100);
         cluster.nodes().stream()
-                .filter(any -> hasSnapshot)
+                .filter(_ -> hasSnapshot)
                 .forEach(node -> cluster.probe(node).takeSnapshot(0));
         for (int stop = 1; stop <= 3; stop++) {
             killAllFor(MINUTE_MILLIS);

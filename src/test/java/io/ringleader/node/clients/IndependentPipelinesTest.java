@@ -168,7 +168,7 @@ class IndependentPipelinesTest {
     }
 
     private List<String> popularSets() {
-        return sets(any -> "k" + (int) Math.pow(1_000, random.nextDouble()));
+        return sets(_ -> "k" + (int) Math.pow(1_000, random.nextDouble()));
     }
 
     /** Starts new proxies whose clients set popular keys, and lets them work for a second. */

@@ -133,7 +133,7 @@ class ClusterFaultsTest {
         List<String> answers = new ArrayList<>();
         do {
             answers.add(client.ask(TextClient.set("key" + answers.size(), 0, "v".repeat(10_000))));
-        } while (answers.get(answers.size() - 1).equals(OK) && answers.size() < 1_000);
+        } while (answers.getLast().equals(OK) && answers.size() < 1_000);
         return answers;
     }
 

@@ -159,7 +159,7 @@ class FullCacheTest {
         List<String> found = backUpSlowly(false);
 
         assertThat(found).filteredOn(key -> key.startsWith("session:")).hasSize(SESSIONS);
-        String printed = found.get(found.size() - 1);
+        String printed = found.getLast();
         assertThat(printed.startsWith("WARNING: the backup lacks cached items") || found.size() > 2 * SESSIONS)
                 .as(printed)
                 .isTrue();

@@ -203,7 +203,7 @@ class PausedProxyTest {
         String check = "wait 60000\r\ncheck free 1\r\n";
         String add = TextClient.transaction("wait 200\r\n" + TextClient.store("add", "free", 0, "x") + "\r\n");
         cluster.before(PAUSE, () -> {
-            cluster.world().after(50, () -> first.send(TextClient.transaction(check), any -> {}));
+            cluster.world().after(50, () -> first.send(TextClient.transaction(check), _ -> {}));
             cluster.world().after(70, () -> client.send(add, answers::add));
         });
 
@@ -224,7 +224,7 @@ class PausedProxyTest {
                 answers::add);
         cluster.before(CLOSE, () -> {
             keys.subList(6, 12).forEach(key -> client.send(TextClient.set(key, 0, "x"), answers::add));
-            client.send("delete key1", any -> {});
+            client.send("delete key1", _ -> {});
         });
 
         assertThat(cluster.repartition(new Closure(4, true)).ring().hasPartitionKeys())

@@ -139,6 +139,6 @@ class GroupCommitTest {
     }
 
     private static WriteAheadLog.Opened open(MemoryDisk disk) throws IOException {
-        return WriteAheadLog.open(disk, "wal", new WriteAheadLog.Options(64 << 10, 1 << 10), new Random(1), any -> 0);
+        return WriteAheadLog.open(disk, "wal", new WriteAheadLog.Options(64 << 10, 1 << 10), new Random(1), _ -> 0);
     }
 }

@@ -68,7 +68,7 @@ class RaftHostTest extends RaftHostHarness {
         BatchRequest read = follow();
         confirmReads(1);
         assertThat(statusOf(read)).isEqualTo(BatchResult.Status.LOST);
-        assertThat(responses.get(responses.size() - 1).leader()).isEqualTo(2);
+        assertThat(responses.getLast().leader()).isEqualTo(2);
     }
 
     /** The time of the follower may be late by as much as the entry, so the follower could show an expired item. */

@@ -112,7 +112,7 @@ class SnapshotScheduleTest {
                 written += PIECE_BYTES;
                 schedule.written(written, written == SNAPSHOT_BYTES);
                 if (written == SNAPSHOT_BYTES) {
-                    double sinceBegun = (double) (logged - begins.get(begins.size() - 1)) / LOG_MAX_BYTES;
+                    double sinceBegun = (double) (logged - begins.getLast()) / LOG_MAX_BYTES;
                     logs.put(writing, sinceBegun / logs.size());
                     writing = null;
                 }

@@ -57,7 +57,7 @@ class ClusterTransactionsTest {
             OneThreadCluster cluster = running(seed).withLatency();
             TextClient client = cluster.client(2);
             assertThat(client.ask(TextClient.set("a", 0, "old"))).isEqualTo("STORED");
-            cluster.client(1).send(Bank.SETS_A_B_C, any -> {});
+            cluster.client(1).send(Bank.SETS_A_B_C, _ -> {});
             cluster.world().runMillis(seed % 15);
             cluster.crash(1);
             cluster.runMillis(2_000);
@@ -148,7 +148,7 @@ class ClusterTransactionsTest {
         HalfDead half = new HalfDead();
         String named = Bank.transaction("once " + half.free + " 0", "set " + half.stuck + " 0 0 3\r\nnew");
         assertThat(half.client.ask("delete " + half.free)).isEqualTo("DELETED");
-        half.cluster.client(half.coordinator).send(named, any -> {});
+        half.cluster.client(half.coordinator).send(named, _ -> {});
         half.cluster.runMillis(100);
         half.cluster.crash(half.coordinator);
         assertThat(half.client.ask(named)).startsWith("SERVER_ERROR outcome unknown");
@@ -172,7 +172,7 @@ class ClusterTransactionsTest {
     @Test
     void aCoordinatorReleasesKeysBeforeCommandsFailEvenWithTheShortestTimeout() {
         HalfDead half = new HalfDead(options -> options.commandTimeoutMillis = 4 * options.electionTimeoutMillis);
-        half.cluster.client(half.coordinator).send(half.transaction(), any -> {});
+        half.cluster.client(half.coordinator).send(half.transaction(), _ -> {});
         half.cluster.runMillis(half.cluster.options().commandTimeoutMillis / 2 + 5);
         assertThat(half.client.ask(TextClient.set(half.free, 0, "newer"))).isEqualTo("STORED");
     }
@@ -184,12 +184,12 @@ class ClusterTransactionsTest {
                 .mapToObj(number -> "delete " + half.cluster.keyOf(half.freePartition, number))
                 .toList();
         String transaction = Bank.transaction(String.join("\r\n", deletes), "delete " + half.stuck);
-        half.cluster.client(half.coordinator).send(transaction, any -> {});
+        half.cluster.client(half.coordinator).send(transaction, _ -> {});
         half.cluster.runMillis(100);
         half.cluster.crash(half.coordinator);
         List<TextClient> waiters =
                 deletes.stream().map(each -> half.cluster.client(half.asking)).toList();
-        IntStream.range(0, deletes.size()).forEach(i -> waiters.get(i).send(deletes.get(i), any -> {}));
+        IntStream.range(0, deletes.size()).forEach(i -> waiters.get(i).send(deletes.get(i), _ -> {}));
         half.cluster.runMillis(2);
         long beganNanos = half.cluster.world().monotonicNanos();
         assertThat(half.client.ask(TextClient.set(half.free, 0, "newer"))).isEqualTo("STORED");
@@ -199,7 +199,7 @@ class ClusterTransactionsTest {
     @Test
     void keysOfATransactionThatCannotEndAreRefused() {
         HalfDead half = new HalfDead();
-        half.cluster.client(half.coordinator).send(half.transaction(), any -> {});
+        half.cluster.client(half.coordinator).send(half.transaction(), _ -> {});
         half.cluster.runMillis(100);
         half.cluster.crash(half.coordinator);
         half.cluster.runMillis(1_000);

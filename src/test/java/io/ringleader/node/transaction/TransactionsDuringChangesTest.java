@@ -63,7 +63,7 @@ class TransactionsDuringChangesTest {
             OneThreadCluster cluster = cluster(seed);
             cluster.apply(3, 2, 3, 4);
             cluster.runMillis(10L * (seed % 10));
-            cluster.client(1).send(Bank.SETS_A_B_C, any -> {});
+            cluster.client(1).send(Bank.SETS_A_B_C, _ -> {});
             cluster.runMillis(seed % 15);
             cluster.putAway(1);
             cluster.runMillis(SETTLED_MILLIS);

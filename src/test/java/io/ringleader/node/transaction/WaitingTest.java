@@ -516,7 +516,7 @@ class WaitingTest {
     void aWaiterWhoseConditionFailsDelaysNoOtherGateway() {
         other.ask(set("jobs", 0, "0"));
         idle("decr jobs 100");
-        IntStream.range(0, 20).forEach(any -> idle("decr jobs 1\r\ncheck lock 0"));
+        IntStream.range(0, 20).forEach(_ -> idle("decr jobs 1\r\ncheck lock 0"));
         other.ask("incr jobs 1");
         cluster.runMillis(2_000);
         long sentMillis = cluster.nowMillis();
@@ -569,7 +569,7 @@ class WaitingTest {
         SimProxy rival = new SimProxy(cluster, 2).awaitReady();
         cluster.nodes().forEach(node -> cluster.syncDelay(node, 5));
         IntStream.range(0, 50)
-                .forEach(any -> rival.client().send(request(20_000, "decr jobs 1\r\ncheck lock 0"), answer -> {}));
+                .forEach(_ -> rival.client().send(request(20_000, "decr jobs 1\r\ncheck lock 0"), answer -> {}));
         cluster.runMillis(300);
         rival.process.standStill(10_000 * Clock.NANOS_PER_MILLI);
         idle("decr jobs 5");
@@ -609,7 +609,7 @@ class WaitingTest {
             }
             rival.awaitReady();
             int number = i;
-            IntStream.range(0, clientsPerProxy).forEach(any -> takeTurns(rival.client(), () -> turns[number]++));
+            IntStream.range(0, clientsPerProxy).forEach(_ -> takeTurns(rival.client(), () -> turns[number]++));
         }
         Arrays.fill(turns, 0);
 
@@ -777,7 +777,7 @@ class WaitingTest {
         do {
             assertThat(waits).hasSizeLessThan(200);
             waits.add(new Wait(20_000, large));
-        } while (waits.get(waits.size() - 1).answerWithin(10) == null);
+        } while (waits.getLast().answerWithin(10) == null);
 
         assertThat(waits).hasSizeGreaterThan(10).last().matches(wait -> wait.answer.contains("all their memory"));
         assertThat(client().ask(TextClient.transaction(set("a", 0, "x".repeat(16_000)))))

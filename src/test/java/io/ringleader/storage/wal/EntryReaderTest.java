@@ -72,7 +72,7 @@ class EntryReaderTest {
 
     private static List<Entry> read(WriteAheadLog from, int group, List<Entry> wanted) throws IOException {
         long first = wanted.get(0).index();
-        Entry last = wanted.get(wanted.size() - 1);
+        Entry last = wanted.getLast();
         return from.locate(group, first, last)
                 .orElseThrow()
                 .read(withoutPayloads(wanted), BUFFER)

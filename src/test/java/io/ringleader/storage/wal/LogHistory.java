@@ -208,7 +208,7 @@ public final class LogHistory {
     }
 
     private Map<Integer, PersistentState> latest() {
-        return states.get(states.size() - 1);
+        return states.getLast();
     }
 
     private void became(int group, PersistentState state) {

@@ -69,7 +69,7 @@ class SegmentReuseTest {
     private String newest() throws IOException {
         List<String> names =
                 disk.list("wal").stream().filter(name -> name.endsWith(".log")).toList();
-        return "wal/" + names.get(names.size() - 1);
+        return "wal/" + names.getLast();
     }
 
     @Test

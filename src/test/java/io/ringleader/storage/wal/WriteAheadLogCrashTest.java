@@ -61,7 +61,7 @@ class WriteAheadLogCrashTest {
                 if (random.nextBoolean()) {
                     recovery.log().close();
                 }
-            } catch (MemoryDisk.PowerLost expected) {
+            } catch (MemoryDisk.PowerLost _) {
                 // the test expects this
             }
             crash(disk, random);
@@ -114,7 +114,7 @@ class WriteAheadLogCrashTest {
                 }
                 history.step(log);
             }
-        } catch (IOException expected) {
+        } catch (IOException _) {
             assertThatThrownBy(log::sync).hasMessageContaining("is not used any more");
         }
         disk.faults().failSyncs(path -> false);

@@ -178,7 +178,7 @@ class WriteAheadLogDamageTest {
                     persist(log, 1, REPLICA);
                     acknowledged = true;
                     persist(log, 1, new Entry(1, 1, EntryType.COMMANDS, filled(5000)));
-                } catch (MemoryDisk.PowerLost expected) {
+                } catch (MemoryDisk.PowerLost _) {
                     // the test expects this
                 }
                 if (seed % 3 == 0) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class NoticedTest {
     private static final List<Scenario> FAULTS = Scenario.behindProxies();
     private static final Scenario FIRST = FAULTS.get(0);
-    private static final Scenario LAST = FAULTS.get(FAULTS.size() - 1);
+    private static final Scenario LAST = FAULTS.getLast();
     private static final String NOTE = "Release 1.\n";
 
     @Test
