@@ -37,7 +37,8 @@
  *
  * <h2>Which class owns which state</h2>
  *
- * <p>Only the owner assigns its fields. Each session has its own objects of these classes:
+ * <p>Only the owner assigns its fields. {@code SessionParts} creates the basic parts of a session, and has no
+ * state that changes. Each session has its own objects of these classes:
  *
  * <pre>
  *   ClientConnection     the socket, the parser, and whether the connection is stalled or closing
@@ -46,6 +47,7 @@
  *   Command              the bytes and the result of one command, and whether it is in flight
  *   CurrentStep          where the step ends, and how many results are missing
  *   CommandDeadline      since when the first command has been waiting
+ *   CommandTimer         the writes that take as long as their commit
  *   CommandCanceller     from which number on the session has given up
  *   ClientBackpressure   the claim for commands
  *   ReplyMemory          the claim for results and unread replies
