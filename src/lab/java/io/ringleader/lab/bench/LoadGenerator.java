@@ -213,7 +213,7 @@ public final class LoadGenerator {
         }
 
         private int share(int total, int thread) {
-            return (total - thread + options.threads() - 1) / options.threads();
+            return Math.ceilDiv(total - thread, options.threads());
         }
 
         private Selector selector() throws BenchException {

@@ -82,13 +82,13 @@ final class Connection {
     }
 
     private void begin(Step step) {
-        if (step instanceof Step.Execute execute) {
-            isExecuting = true;
-            router.execute(execute.command()).thenAccept(text -> loop.execute(() -> onExecuted(text, execute)));
-        } else if (step instanceof Step.Reply reply) {
-            reply(reply.text(), reply.noreply());
-        } else {
-            close();
+        switch (step) {
+            case Step.Execute execute -> {
+                isExecuting = true;
+                router.execute(execute.command()).thenAccept(text -> loop.execute(() -> onExecuted(text, execute)));
+            }
+            case Step.Reply(String text, boolean noreply) -> reply(text, noreply);
+            case Step.Close _ -> close();
         }
     }
 

@@ -42,30 +42,35 @@ final class StoreObject {
     }
 
     private void write(byte[] key, Command command) {
-        if (command instanceof Command.FlushAll c) {
-            CommandWriter.flushAll(batch, c.delaySeconds());
-        } else if (command instanceof Command.Touch c) {
-            CommandWriter.withNumber(batch, Op.TOUCH, key, 0, key.length, c.exptime());
-        } else if (command instanceof Command.Fetch c) {
-            item.fetch().with(Options.VALUE | (c.wins() ? Options.WIN_STALE : 0));
-            options(null, null, c.exptime(), c.vivifyExptime());
-            if (c.recacheExptime() != null) {
-                item.recache(c.recacheExptime());
+        switch (command) {
+            case Command.FlushAll c -> CommandWriter.flushAll(batch, c.delaySeconds());
+            case Command.Touch c -> CommandWriter.withNumber(batch, Op.TOUCH, key, 0, key.length, c.exptime());
+            case Command.Fetch c -> {
+                item.fetch().with(Options.VALUE | (c.wins() ? Options.WIN_STALE : 0));
+                options(null, null, c.exptime(), c.vivifyExptime());
+                if (c.recacheExptime() != null) {
+                    item.recache(c.recacheExptime());
+                }
+                item.writeTo(batch, key, 0, key.length);
             }
-            item.writeTo(batch, key, 0, key.length);
-        } else if (command instanceof Command.Store c) {
-            item.store(mode(c.mode()), c.clientFlags()).with(c.invalidate() ? Options.STALE : 0);
-            options(c.compare(), c.newCas(), c.exptime(), c.vivifyExptime());
-            byte[] value = bytes(c.value());
-            item.writeTo(batch, key, 0, key.length, value, 0, value.length);
-        } else if (command instanceof Command.Delete c) {
-            item.remove().with((c.stale() ? Options.STALE : 0) | (c.empty() ? Options.EMPTY : 0));
-            options(c.compare(), c.newCas(), c.exptime(), null);
-            item.writeTo(batch, key, 0, key.length);
-        } else if (command instanceof Command.Count c) {
-            item.arithmetic(c.delta()).with(c.subtract() ? Options.SUBTRACT : 0).initial(c.initial());
-            options(c.compare(), c.newCas(), c.exptime(), c.vivifyExptime());
-            item.writeTo(batch, key, 0, key.length);
+            case Command.Store c -> {
+                item.store(mode(c.mode()), c.clientFlags()).with(c.invalidate() ? Options.STALE : 0);
+                options(c.compare(), c.newCas(), c.exptime(), c.vivifyExptime());
+                byte[] value = bytes(c.value());
+                item.writeTo(batch, key, 0, key.length, value, 0, value.length);
+            }
+            case Command.Delete c -> {
+                item.remove().with((c.stale() ? Options.STALE : 0) | (c.empty() ? Options.EMPTY : 0));
+                options(c.compare(), c.newCas(), c.exptime(), null);
+                item.writeTo(batch, key, 0, key.length);
+            }
+            case Command.Count c -> {
+                item.arithmetic(c.delta())
+                        .with(c.subtract() ? Options.SUBTRACT : 0)
+                        .initial(c.initial());
+                options(c.compare(), c.newCas(), c.exptime(), c.vivifyExptime());
+                item.writeTo(batch, key, 0, key.length);
+            }
         }
     }
 

@@ -337,7 +337,7 @@ public final class Operators {
         if (ordered.isEmpty()) {
             useMembers();
         }
-        RingRecord newest = rings().get(rings.size() - 1);
+        RingRecord newest = rings().getLast();
         possible.removeIf(ring -> ring.version() <= newest.version() && !ordered.contains(ring));
         for (int node : cluster.nodes()) {
             boolean isWanted = newest.has(node) || possible.stream().anyMatch(ring -> ring.has(node));
