@@ -139,13 +139,10 @@ final class Cluster {
         switch (packet.message()) {
             case RequestVote request -> reply(packet, call(id, () -> rules[id].onRequestVote(request)));
             case AppendEntries request
-            when packet.snapshot().isPresent() ->
-                reply(
-                        packet,
-                        call(
-                                id,
-                                () -> rules[id].onSnapshot(
-                                        request, packet.snapshot().get())));
+            when packet.snapshot().isPresent() -> {
+                Snapshot snapshot = packet.snapshot().get();
+                reply(packet, call(id, () -> rules[id].onSnapshot(request, snapshot)));
+            }
             case AppendEntries request -> reply(packet, call(id, () -> rules[id].onAppendEntries(request)));
             case VoteReply reply ->
                 run(id, () -> rules[id].onVoteReply(packet.from(), (RequestVote) packet.request(), reply));

@@ -47,7 +47,7 @@
  *   Command              the bytes and the result of one command, and whether it is in flight
  *   CurrentStep          where the step ends, and how many results are missing
  *   CommandDeadline      since when the first command has been waiting
- *   CommandTimer         the writes that take as long as their commit
+ *   CommandTimer         the uncommitted writes that it has not timed yet
  *   CommandCanceller     from which number on the session has given up
  *   ClientBackpressure   the claim for commands
  *   ReplyMemory          the claim for results and unread replies
