@@ -269,7 +269,7 @@ bench-memory: build ## Measure the memory that an item takes, how many fit into 
 	@$(MEASURE).MemoryComparison --items $(ITEMS) $(ARGS)
 	@$(MEASURE).Capacity
 	@$(MEASURE).FullNodes
-	@java -Xmx4g -XX:+UseG1GC -XX:MaxGCPauseMillis=10 -XX:G1HeapRegionSize=1m -XX:MaxNewSize=32m \
+	@java -Xmx4g -XX:+UseG1GC -XX:G1HeapRegionSize=1m -XX:MaxNewSize=32m \
 		-cp target/classes:$(JAR) io.ringleader.lab.compare.StoreStalls # the heap as in bin/ringleader
 
 bench-resident: build ## Measure the resident memory of a full cache beside memcached, and beside an older build (OLD=directory); SECONDS=30, ARGS="64 1024" are the values of -m
