@@ -2,9 +2,8 @@
   :description "Jepsen tests of Ringleader"
   :license {:name "Apache License, Version 2.0"
             :url "https://www.apache.org/licenses/LICENSE-2.0"}
-  :dependencies [[org.clojure/clojure "1.12.4"]
-                 ; the release with which the table in README.md was made
-                 [jepsen "0.3.11"]]
+  :dependencies [[org.clojure/clojure "1.12.8"]
+                 [jepsen "0.3.17"]]
   :main jepsen.ringleader
   :jvm-opts ["-Djava.awt.headless=true"
              "-Djava.net.preferIPv4Stack=true"

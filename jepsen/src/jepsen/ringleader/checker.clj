@@ -104,9 +104,13 @@
          :count    (count results)
          :failures (into (sorted-map) (remove (comp true? :valid? val)) results)}))))
 
+(defn max-writes-per-key
+  "Elle draws the number of writes for each key up to this limit. A typical write is then on a key that gets half as many."
+  [opts]
+  (* 2 (:ops-per-key opts)))
+
 (defn ready-for-elle
-  "Gives Elle a history with dense indices and known completions. Elle 0.2.6 may deadlock while it computes them
-  itself."
+  "Gives Elle a history with dense indices and known completions. Elle has deadlocked while it computed them itself."
   [checker]
   (reify checker/Checker
     (check [_ test history opts]

@@ -16,7 +16,7 @@
                  :when workload
                  ^File run (.listFiles test)
                  ; links to the latest run have other names
-                 :when (re-find #"^\d{8}T" (.getName run))
+                 :when (re-find #"^\d{4}-\d\d-\d\dT" (.getName run))
                  :let  [file (io/file run "results.edn")]]
              {:time     (.getName run)
               :workload workload

@@ -11,6 +11,7 @@
                                [model :as model]]
             [jepsen.ringleader.workload [expiry :as expiry]
                                         [items :as items]
+                                        [set :as set]
                                         [transactions :as transactions]
                                         [transfers :as transfers]
                                         [wr :as wr]])
@@ -227,6 +228,12 @@
       (is (valid? checker (h 2)))
       (is (false? (valid? checker (h 1))))
       (is (false? (valid? checker (h nil)))))))
+
+(deftest a-set-without-elements-is-undecided
+  (let [added #(history [0 :invoke :add 1] [0 :ok :add 1] [1 :invoke :read nil] [1 :ok :read %])]
+    (is (true? (valid? (set/checker) (added [1]))))
+    (is (false? (valid? (set/checker) (added []))))
+    (is (= :unknown (valid? (set/checker) (history [1 :invoke :read nil] [1 :ok :read []]))))))
 
 (deftest faults-of-proxies-do-not-replace-the-faults-of-nodes
   (let [verdict (fn [& ops]

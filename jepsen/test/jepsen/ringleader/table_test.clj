@@ -1,6 +1,18 @@
 (ns jepsen.ringleader.table-test
-  (:require [clojure.test :refer [deftest is]]
-            [jepsen.ringleader.table :as table]))
+  (:require [clojure.java.io :as io]
+            [clojure.test :refer [deftest is]]
+            [jepsen [store :as store]
+                    [util :as util]]
+            [jepsen.ringleader.table :as table])
+  (:import (java.io File)))
+
+(deftest a-run-is-found-where-jepsen-stores-it
+  (let [directory (doto (File/createTempFile "store" "") .delete)]
+    (try
+      (with-redefs [store/base-dir (str directory)]
+        (.mkdirs (store/path {:name "ringleader set kill", :start-time (util/local-time)})))
+      (is (= ["set"] (map :workload (#'table/runs directory))))
+      (finally (run! io/delete-file (reverse (file-seq directory)))))))
 
 (deftest a-row-names-the-checkers-that-failed
   (is (= "| `set` | `kill` | proxies | 1,200 | 7 / 2 / 1 | 3 | **invalid** (workload) |"

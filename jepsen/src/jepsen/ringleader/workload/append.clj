@@ -20,7 +20,9 @@
   (-> (append/test {:key-count          8
                     :min-txn-length     1
                     :max-txn-length     1
-                    :max-writes-per-key (:ops-per-key opts)
+                    :max-writes-per-key (rc/max-writes-per-key opts)
                     :consistency-models [:strict-serializable]})
+      ; Jepsen's final reads have several keys in a transaction
+      (select-keys [:generator :checker])
       (update :checker rc/ready-for-elle)
       (assoc :client (access/client handler))))

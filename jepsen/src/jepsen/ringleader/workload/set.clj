@@ -31,10 +31,19 @@
       :read (let [[_ found] (get (ask [:gets (item k)]) (item k))]
               (assoc op :type :ok, :value (independent/tuple k (elements found)))))))
 
+(defn checker
+  "Jepsen's checker for one set. A set without elements is undecided, although Jepsen calls it valid."
+  []
+  (reify checker/Checker
+    (check [_ test history opts]
+      (let [result (checker/check (checker/set-full {:linearizable? true}) test history opts)]
+        (cond-> result
+          (and (true? (:valid? result)) (zero? (:attempt-count result))) (assoc :valid? :unknown))))))
+
 (defn workload [opts]
   (let [reads (fn [] (for [k sets] {:f :read, :value (independent/tuple k nil)}))]
     {:client          (access/client handler)
-     :checker         (independent/checker (checker/set-full {:linearizable? true}))
+     :checker         (independent/checker (checker))
      :generator       (gen/mix [(map (fn [x] {:f :add, :value (independent/tuple (rand-nth sets) x)}) (range))
                                 (gen/cycle (reads))])
      ; all nodes, with all three habits of clients

@@ -54,7 +54,7 @@
   (-> (append/test {:key-count          8
                     :min-txn-length     1
                     :max-txn-length     4
-                    :max-writes-per-key (:ops-per-key opts)
+                    :max-writes-per-key (rc/max-writes-per-key opts)
                     :consistency-models [:strict-serializable]})
       (update :checker rc/ready-for-elle)
       (assoc :client (access/client handle-lists))))
@@ -91,11 +91,11 @@
   (let [opts {:key-count          6
               :min-txn-length     1
               :max-txn-length     4
-              :max-writes-per-key (:ops-per-key opts)
+              :max-writes-per-key (rc/max-writes-per-key opts)
               :wfr-keys?          true
               :consistency-models [:strict-serializable]}]
     {:client    (access/client handle-registers)
-     :generator (gen/map read-first (wr/gen opts))
+     :generator (gen/map read-first (:generator (wr/test opts)))
      :checker   (rc/ready-for-elle (wr/checker opts))}))
 
 ;; A bank

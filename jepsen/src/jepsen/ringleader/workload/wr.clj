@@ -28,8 +28,7 @@
           (= [:empty-transaction-graph] (:anomaly-types result)) (assoc :valid? true))))))
 
 (defn checker
-  "Checks each key by itself, which is enough: if each key is linearizable, the whole history is. With several keys,
-  Elle 0.2.6 reports cycles of versions that do not exist. Elle 0.2.7 does not."
+  "Checks each key by itself, which is enough: if each key is linearizable, the whole history is."
   [opts]
   (rc/per-key (comp list key-of)
               (fn [k op] (when (= k (key-of op)) op))
@@ -39,9 +38,9 @@
   (let [opts {:key-count          8
               :min-txn-length     1
               :max-txn-length     1
-              :max-writes-per-key (:ops-per-key opts)
+              :max-writes-per-key (rc/max-writes-per-key opts)
               :linearizable-keys? true
               :consistency-models [:strict-serializable]}]
     {:client    (access/client handler)
-     :generator (wr/gen opts)
+     :generator (:generator (wr/test opts))
      :checker   (checker opts)}))
