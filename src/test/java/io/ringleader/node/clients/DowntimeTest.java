@@ -107,6 +107,18 @@ class DowntimeTest {
         assertThat(proxy.awaitReady().client().ask("get code")).isEqualTo("END");
     }
 
+    /** The floor of the term alone would count half a second less. */
+    @Test
+    void aStopInGoodOrderCountsInFull() {
+        begin(1);
+        keepBusy();
+        lock(10);
+        cluster.stop(1);
+        cluster.runMillis(10_100);
+        startAll();
+        assertThat(cluster.client(1).ask("get lock")).isEqualTo("END");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theTimeAfterAKillCountsOnce(boolean hasSnapshot) {
