@@ -16,6 +16,7 @@ import io.ringleader.store.command.Op;
 import io.ringleader.store.execute.StoreCounters.Counter;
 import io.ringleader.store.item.CachedItems;
 import io.ringleader.store.item.Item;
+import io.ringleader.store.item.ItemTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -58,6 +59,27 @@ class EvictionTest {
         apply(choose(ALL));
         assertThat(here.listed()).containsExactlyInAnyOrder("page=:", "Page:1=:", "a-page:1=:", "session=:");
         assertThat(here.store.counters().get(Counter.ITEMS_EVICTED)).isEqualTo(2);
+    }
+
+    /** The search for victims skips the shards without cached items, so this gives the key's shard some. */
+    private void cachePagesBeside(String key) {
+        IntStream.iterate(0, page -> page + 1)
+                .mapToObj(page -> "page:" + page)
+                .filter(page -> shardOf(page) == shardOf(key))
+                .limit(8)
+                .forEach(page -> here.plain(Command.set(page, "v")));
+    }
+
+    private static int shardOf(String key) {
+        return ItemTable.shardOf(Hash64.hash(key.getBytes(ISO_8859_1), 0, key.length()), ItemTable.SHARDS);
+    }
+
+    @Test
+    void aDurableItemAmongCachedItemsIsNotEvicted() {
+        here.plain(Command.set("session", "v"));
+        cachePagesBeside("session");
+        apply(choose(ALL));
+        assertThat(here.listed()).containsExactly("session=v");
     }
 
     /** By this count, the trash learns of a durable item that the same entry stores and flushes. */
@@ -104,6 +126,7 @@ class EvictionTest {
     @Test
     void theNameOfATransactionIsNotEvicted() {
         here.alone(1, part("page:name").once(0), set("k", "1"));
+        cachePages(); // until the items are counted again, the search looks at each item
         apply(choose(ALL));
         assertThat(here.alone(2, part("page:name").once(0), set("k", "2"))).isEqualTo("DONE 0");
     }

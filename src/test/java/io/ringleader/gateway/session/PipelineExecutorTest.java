@@ -39,6 +39,12 @@ class PipelineExecutorTest extends SessionHarness {
     }
 
     @Test
+    void aWriteWaitsForAnEarlierWriteToAnotherPartition() {
+        client.says("incr " + key + " 1\r\ndelete " + other + "\r\n");
+        assertThat(side.asked).extracting(each -> each.request().partition()).containsExactly(0);
+    }
+
+    @Test
     void noKeyOfAGatOvertakesAnEarlierWrite() {
         client.says("gat 5 " + key + "\r\ngat -1 " + sibling + " " + other + "\r\n");
         Asked first = side.next();

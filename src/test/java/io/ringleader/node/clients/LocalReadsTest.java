@@ -123,10 +123,11 @@ class LocalReadsTest {
         keepAsking(writer, TextClient.set("key", 0, "v"));
         reader.send("get other", answer -> {});
         cluster.world().clogLink(SimCluster.host(leader), SimCluster.host(holder), 60);
+        long askedMillis = cluster.nowMillis();
         cluster.runUntil(() -> holds(holder), 1_000, "the grant arrives");
         cluster.isolate(holder);
-        cluster.runMillis(1_000);
-        assertThat(holds(holder)).isFalse();
+        cluster.runUntil(() -> !holds(holder), 1_000, "the lease ends");
+        assertThat(cluster.nowMillis() - askedMillis).as("a lease lasts 200 ms").isLessThan(220);
     }
 
     @Test
@@ -180,6 +181,16 @@ class LocalReadsTest {
             cluster.runMillis(1_800);
         }
         assertThat(writeMillis()).isLessThan(20);
+    }
+
+    /** Then the leader finds no link slower than the others, so it would grant the lease. */
+    @Test
+    void aNodeAsksForNoLeaseAfterAllDisksHaveStalled() {
+        startWithLease(options -> {});
+        cluster.nodes().forEach(node -> cluster.stallDisk(node, 1_000));
+        writeMillis();
+        cluster.runMillis(1_000);
+        assertThat(holds(holder)).isFalse();
     }
 
     @Test
