@@ -139,7 +139,7 @@
     :parse-fn parse-double
     :validate [pos? "Must be positive"]]
 
-   [nil "--ops-per-key NUMBER" "After about so many operations a key gives way to another one"
+   [nil "--ops-per-key NUMBER" "After so many operations a key gives way to another one. With Elle, the number is random, and up to twice as high"
     :default 60
     :parse-fn parse-long
     :validate [#(<= 2 %) "Must be 2 or more"]]

@@ -105,7 +105,7 @@
          :failures (into (sorted-map) (remove (comp true? :valid? val)) results)}))))
 
 (defn max-writes-per-key
-  "Elle draws the number of writes for each key up to this limit. A typical write is then on a key that gets half as many."
+  "Elle gives most keys few writes. With twice the limit, half of all writes still go to keys with over --ops-per-key writes."
   [opts]
   (* 2 (:ops-per-key opts)))
 

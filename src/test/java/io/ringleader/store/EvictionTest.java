@@ -126,7 +126,7 @@ class EvictionTest {
     @Test
     void theNameOfATransactionIsNotEvicted() {
         here.alone(1, part("page:name").once(0), set("k", "1"));
-        cachePages(); // until the items are counted again, the search looks at each item
+        cachePages(); // resets the counts, so the search does not skip the name's shard
         apply(choose(ALL));
         assertThat(here.alone(2, part("page:name").once(0), set("k", "2"))).isEqualTo("DONE 0");
     }

@@ -173,7 +173,7 @@ class LocalReadsTest {
     }
 
     @Test
-    void aNodeWithASlowDiskAsksForNoLease() {
+    void aSlowDiskOfAHolderDoesNotDelayWrites() {
         startWithLease(options -> {});
         cluster.syncDelay(holder, 1_500);
         for (int i = 0; i < 3; i++) {
@@ -183,7 +183,7 @@ class LocalReadsTest {
         assertThat(writeMillis()).isLessThan(20);
     }
 
-    /** Then the leader finds no link slower than the others, so it would grant the lease. */
+    /** All disks stall, because the leader itself would refuse a lease to a single slow node. */
     @Test
     void aNodeAsksForNoLeaseAfterAllDisksHaveStalled() {
         startWithLease(options -> {});
