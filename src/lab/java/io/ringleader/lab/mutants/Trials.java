@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
 final class Trials implements Callable<Integer> {
     private static final File TABLE_OUTPUT = new File("target/mutants.log");
     private static final int REASON_CHARS_MAX = 110;
-    private static final long LIMIT_MINUTES = 15;
+    /** Without a mutant, all random tests run, which can take 15 minutes on a slow machine. */
+    private static final long LIMIT_MINUTES = 30;
 
     /** @param line what {@link Trial} printed */
     private record Verdict(Mutant mutant, String[] line) {
