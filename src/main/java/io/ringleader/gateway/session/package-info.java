@@ -21,7 +21,7 @@
  *     |                            |    a part of a run           RunBuilder
  *     |  PipelineExecutor.send     |    a transaction             OneShotTransactions, ClientWait
  *     |                            |    behind "begin"            OpenTransaction, InteractiveTransaction
- *     v                            |    flush_all, stats, a list  SoloCommands
+ *     v                            |    flush_all, stats, a list  SoloCommands, SettingsBarrier
  *   IN FLIGHT ---------------------+  is sent again               RepeatedReads, MultiKeyGet, RepeatedGats
  *     |  PipelineExecutor.onResult
  *     v
