@@ -31,20 +31,15 @@ final class Threads {
     }
 
     Thread start(String job, Task work) {
-        Thread thread = create(job, work);
-        thread.start();
-        return thread;
+        return named(job).start(() -> runOrStop(work));
     }
 
     Thread startDaemon(String job, Task work) {
-        Thread thread = create(job, work);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+        return named(job).daemon().start(() -> runOrStop(work));
     }
 
-    private Thread create(String job, Task work) {
-        return new Thread(() -> runOrStop(work), "replica-" + replica + "-" + job);
+    private Thread.Builder.OfPlatform named(String job) {
+        return Thread.ofPlatform().name("replica-" + replica + "-" + job);
     }
 
     void runOrStop(Task work) {

@@ -280,7 +280,7 @@ public final class NodeProcess implements AutoCloseable {
      * caller may be a loop.
      */
     private static void exit() {
-        new Thread(() -> System.exit(0), "exit").start();
+        Thread.ofPlatform().name("exit").start(() -> System.exit(0));
     }
 
     private SortedMap<String, String> facts() {

@@ -61,7 +61,8 @@ public final class RestartingNode implements AutoCloseable {
         Environment.Restart restart = new Environment.Restart() {
             @Override
             public void begin() {
-                new Thread(RestartingNode.this::restart, "restart").start(); // a loop cannot wait for its own end
+                // A loop cannot wait for its own end.
+                Thread.ofPlatform().name("restart").start(RestartingNode.this::restart);
             }
 
             @Override

@@ -1,6 +1,8 @@
 package io.ringleader.lab.modelcheck;
 
 import io.ringleader.raft.Configuration;
+import io.ringleader.raft.Created;
+import io.ringleader.raft.Deleted;
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.HardState;
@@ -22,18 +24,23 @@ record StableStorage(HardState hardState, SnapshotPoint snapshot, Configuration 
 
     /** @param files the complete snapshots, with the voters at each snapshot */
     StableStorage with(Durable durable, Map<SnapshotPoint, Configuration> files, Fault fault) {
-        if (durable instanceof HardState hard) {
-            long vote = fault == Fault.VOTES_ARE_NOT_WRITTEN ? HardState.NOBODY : hard.votedFor();
-            return new StableStorage(new HardState(hard.term(), vote), snapshot, configuration, entries);
-        } else if (durable instanceof Entry entry) {
-            return withEntry(entry, fault);
-        }
-        SnapshotPoint point = (SnapshotPoint) durable;
+        return switch (durable) {
+            case HardState hard -> {
+                long vote = fault == Fault.VOTES_ARE_NOT_WRITTEN ? HardState.NOBODY : hard.votedFor();
+                yield new StableStorage(new HardState(hard.term(), vote), snapshot, configuration, entries);
+            }
+            case Entry entry -> withEntry(entry, fault);
+            case SnapshotPoint point -> withSnapshot(point, files.get(point));
+            case Created _, Deleted _ -> throw new IllegalArgumentException("Raft does not write " + durable + ".");
+        };
+    }
+
+    private StableStorage withSnapshot(SnapshotPoint point, Configuration voters) {
         boolean continues = holds(point.index(), point.term());
         List<Entry> rest = entries.stream()
                 .filter(entry -> continues && entry.index() > point.index())
                 .toList();
-        return new StableStorage(hardState, point, files.get(point), rest);
+        return new StableStorage(hardState, point, voters, rest);
     }
 
     private StableStorage withEntry(Entry entry, Fault fault) {

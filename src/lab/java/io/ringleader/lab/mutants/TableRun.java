@@ -159,9 +159,8 @@ final class TableRun {
             classes.run(test);
             return null;
         });
-        Thread thread = new Thread(task, test);
+        Thread thread = Thread.ofPlatform().name(test).daemon().unstarted(task);
         thread.setContextClassLoader(classes);
-        thread.setDaemon(true);
         thread.start();
         try {
             task.get(limitMillis, TimeUnit.MILLISECONDS);

@@ -1,5 +1,7 @@
 package io.ringleader.lab.script;
 
+import io.ringleader.raft.Created;
+import io.ringleader.raft.Deleted;
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.Effects;
 import io.ringleader.raft.Entry;
@@ -50,13 +52,13 @@ final class Trace implements NodeEvents {
 
     @Override
     public void durable(RaftNode node, Durable durable) {
-        if (durable instanceof HardState state) {
-            add(node.id + " has on disk: term " + state.term()
-                    + (state.votedFor() == HardState.NOBODY ? ", no vote" : ", vote for " + state.votedFor()));
-        } else if (durable instanceof Entry entry) {
-            addTo(node.id + " has on disk:", entry);
-        } else {
-            add(node.id + " has on disk: snapshot " + durable);
+        switch (durable) {
+            case HardState state ->
+                add(node.id + " has on disk: term " + state.term()
+                        + (state.votedFor() == HardState.NOBODY ? ", no vote" : ", vote for " + state.votedFor()));
+            case Entry entry -> addTo(node.id + " has on disk:", entry);
+            case SnapshotPoint point -> add(node.id + " has on disk: snapshot " + point);
+            case Created _, Deleted _ -> add(node.id + " has on disk: " + durable);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.ringleader.lab.spec;
 
 import io.ringleader.raft.Configuration;
+import io.ringleader.raft.Created;
+import io.ringleader.raft.Deleted;
 import io.ringleader.raft.Durable;
 import io.ringleader.raft.Entry;
 import io.ringleader.raft.HardState;
@@ -87,14 +89,14 @@ public record Disk(HardState hardState, Log log, List<Item> queue) {
 
     /** Action Persist: the first write in the queue becomes durable. The first item of the queue must be a write. */
     Disk persist() {
-        Write write = (Write) queue.get(0);
+        Write write = (Write) queue.getFirst();
         List<Item> rest = queue.subList(1, queue.size());
-        if (write.durable() instanceof HardState hard) {
-            return new Disk(hard, log, rest);
-        } else if (write.durable() instanceof Entry entry) {
-            return new Disk(hardState, log.before(entry.index()).append(entry), rest);
-        }
-        return new Disk(hardState, log.under((SnapshotPoint) write.durable(), write.voting()), rest);
+        return switch (write.durable()) {
+            case HardState hard -> new Disk(hard, log, rest);
+            case Entry entry -> new Disk(hardState, log.before(entry.index()).append(entry), rest);
+            case SnapshotPoint point -> new Disk(hardState, log.under(point, write.voting()), rest);
+            case Created _, Deleted _ -> throw new IllegalStateException("No action writes " + write.durable() + ".");
+        };
     }
 
     /**

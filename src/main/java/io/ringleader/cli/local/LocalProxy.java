@@ -28,7 +28,7 @@ final class LocalProxy {
     private final MergedLog log;
     private final Supervisor.Timing timing;
     private final int port;
-    private final Thread thread = new Thread(this::run, "proxy");
+    private final Thread thread = Thread.ofPlatform().name("proxy").daemon().unstarted(this::run);
     private final CountDownLatch stopAsked = new CountDownLatch(1);
 
     /** Null before the first start. */
@@ -46,7 +46,6 @@ final class LocalProxy {
         this.log = log;
         this.timing = timing;
         port = LocalCluster.basePort(config) + PORT_OFFSET;
-        thread.setDaemon(true);
     }
 
     /** Does nothing after the first call. */

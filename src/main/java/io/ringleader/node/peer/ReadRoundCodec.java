@@ -15,21 +15,24 @@ final class ReadRoundCodec {
     private ReadRoundCodec() {}
 
     static void write(ByteWriter out, ReadRound message) {
-        if (message instanceof ReadRound.Question question) {
-            writeHead(out, QUESTION, question.round(), question.partitions().size());
-            for (ReadRound.Asked asked : question.partitions()) {
-                out.putInt(asked.partition());
-                out.putLong(asked.from());
-                out.putLong(asked.to());
+        switch (message) {
+            case ReadRound.Question question -> {
+                writeHead(out, QUESTION, question.round(), question.partitions().size());
+                for (ReadRound.Asked asked : question.partitions()) {
+                    out.putInt(asked.partition());
+                    out.putLong(asked.from());
+                    out.putLong(asked.to());
+                }
             }
-        } else if (message instanceof ReadRound.Answer answer) {
-            writeHead(out, ANSWER, answer.round(), answer.partitions().size());
-            for (ReadRound.Reported reported : answer.partitions()) {
-                out.putInt(reported.partition());
-                out.putLong(reported.report().from());
-                out.putLong(reported.report().to());
-                out.putLong(reported.report().term());
-                out.putLong(reported.report().readIndex());
+            case ReadRound.Answer answer -> {
+                writeHead(out, ANSWER, answer.round(), answer.partitions().size());
+                for (ReadRound.Reported reported : answer.partitions()) {
+                    out.putInt(reported.partition());
+                    out.putLong(reported.report().from());
+                    out.putLong(reported.report().to());
+                    out.putLong(reported.report().term());
+                    out.putLong(reported.report().readIndex());
+                }
             }
         }
     }

@@ -48,7 +48,7 @@ public final class Pods implements AutoCloseable {
 
         final String address;
         final Process process;
-        private final Thread probes = new Thread(this::probe);
+        private final Thread probes = Thread.ofPlatform().daemon().unstarted(this::probe);
         private volatile boolean isReady;
         private volatile long unreadyNanos = System.nanoTime() - ENDPOINTS_LATE_NANOS;
 
@@ -57,7 +57,6 @@ public final class Pods implements AutoCloseable {
             this.number = number;
             address = network.host(number);
             this.process = process;
-            probes.setDaemon(true);
             probes.start();
         }
 
